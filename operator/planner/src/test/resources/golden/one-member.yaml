@@ -286,7 +286,7 @@ metadata:
       :{\"note\":\"b\"},\"tolerations\":[{\"key\":\"dedicated\",\"operator\":\"Exists\"\
       }],\"nodeSelector\":{\"disk\":\"ssd\"},\"topologySpreadConstraints\":[],\"priorityClassName\"\
       :\"high\",\"imagePullPolicy\":\"Always\",\"securityContext\":{}}}"
-    quorate.dev/template-revision: "12"
+    quorate.dev/template-revision: "13"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"
@@ -340,6 +340,7 @@ spec:
         path: "/livez"
         port: 8080
       periodSeconds: 10
+      terminationGracePeriodSeconds: 1
       timeoutSeconds: 5
     name: "member"
     ports:
@@ -378,6 +379,7 @@ spec:
         port: 8080
       periodSeconds: 1
       timeoutSeconds: 2
+    terminationMessagePolicy: "FallbackToLogsOnError"
     volumeMounts:
     - mountPath: "/data"
       name: "data"

@@ -274,7 +274,7 @@ metadata:
     quorate.dev/founded: "true"
     quorate.dev/input-hash: "f71f66f11a"
     quorate.dev/inputs: "{\"image\":\"quorate/ensemble:0.1.0\"}"
-    quorate.dev/template-revision: "12"
+    quorate.dev/template-revision: "13"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"
@@ -346,6 +346,7 @@ spec:
         path: "/livez"
         port: 8080
       periodSeconds: 10
+      terminationGracePeriodSeconds: 1
       timeoutSeconds: 5
     name: "member"
     ports:
@@ -384,6 +385,7 @@ spec:
         port: 8080
       periodSeconds: 1
       timeoutSeconds: 2
+    terminationMessagePolicy: "FallbackToLogsOnError"
     volumeMounts:
     - mountPath: "/data"
       name: "data"

@@ -3,6 +3,7 @@ package dev.quorate.admin;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import org.jilt.Builder;
@@ -51,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  * @param divergence the members whose trees differ; null if none is known to
  * @param slowLinks the member's links that are slow or flapping
  * @param twins the twins that the member has refused in the last 30 s
+ * @param dialFailures why the member gets no link to some peers; null before release 0.9.0
  * @param serverLines how the config file compares with the ensemble; null under the operator
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
@@ -106,6 +108,7 @@ public record MemberStatus(
         @MayBeNull @Nullable Divergence divergence,
         @Opt List<SlowLink> slowLinks,
         @Opt List<Twin> twins,
+        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<DialFailure> dialFailures,
         @MayBeNull @Nullable ServerLines serverLines,
         SortedMap<String, String> settings) {
 
@@ -131,6 +134,31 @@ public record MemberStatus(
      * @param host the IP address that its connections come from
      */
     public record Twin(int member, String host) {}
+
+    /**
+     * Why the last attempts to connect to a peer have failed.
+     *
+     * @param message the cause and the address, without a final period
+     */
+    public record DialFailure(int member, Kind kind, String message) {
+        public static final Comparator<DialFailure> MOST_TELLING_FIRST =
+                Comparator.comparing(DialFailure::kind).thenComparing(DialFailure::message);
+
+        /** The step that has failed, the most telling first. */
+        public enum Kind {
+            /** One of the two members has refused the handshake. */
+            @JsonProperty("refused")
+            REFUSED,
+            @JsonProperty("unresolved")
+            UNRESOLVED,
+            @JsonProperty("unreachable")
+            UNREACHABLE,
+            /** A kind that a later release added. No member sends this value. */
+            @JsonEnumDefaultValue
+            @JsonProperty("unknown")
+            UNKNOWN
+        }
+    }
 
     /**
      * The {@code server.N} lines with which a member has started.

@@ -1,5 +1,6 @@
 package dev.quorate.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param tlsSessions the sessions that are connected to this member over TLS
  * @param client what the client ports have loaded; null if they use no TLS
  * @param quorum what the peer port and the admin port have loaded; null if they use no TLS
+ * @param clientHandshakesFail whether a client's handshake has failed within {@link LimitStatus#RECENT_MS}; null before
+ *     release 0.9.0
  */
 public record TlsStatus(
         int secureClientPort,
@@ -25,7 +28,8 @@ public record TlsStatus(
         int plainSessions,
         int tlsSessions,
         @MayBeNull @Nullable Loaded client,
-        @MayBeNull @Nullable Loaded quorum) {
+        @MayBeNull @Nullable Loaded quorum,
+        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean clientHandshakesFail) {
     public static final String PLAIN = "plain";
     public static final String BOTH = "both";
     public static final String TLS = "tls";

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.container.MissingFileGuard;
 import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.logging.TerminationLog;
 import dev.quorate.ensemble.net.BindFailure;
 import dev.quorate.ensemble.server.ExitCode;
 import dev.quorate.ensemble.server.Server;
@@ -201,6 +202,9 @@ public final class Main {
     /** Prints the reason without log formatting and exits. */
     private static void exit(ExitCode code, @Nullable String why) {
         System.err.println(why);
+        if (code != ExitCode.CLEAN) {
+            TerminationLog.write(TerminationLog.FILE, String.valueOf(why));
+        }
         halt(code);
     }
 
@@ -208,6 +212,7 @@ public final class Main {
     private static void fatal(ExitCode code, String what, Throwable cause) {
         try {
             log().error("{}; exiting with code {}", what, code.code(), cause);
+            TerminationLog.write(TerminationLog.FILE, what + ": " + cause);
         } finally {
             halt(code);
         }

@@ -156,12 +156,18 @@ class ClientTlsTest {
                     default -> null;
                 });
 
+        assertThat(clientHandshakesFail(member)).isFalse();
         for (int port : List.of(securePort, unifiedPort)) {
             assertThat(ruok(context, port)).isEmpty();
             assertThat(ruok(ca.issue("CN=good", "localhost").context(), port)).isEqualTo("imok");
         }
         log.awaitMessage("Refused a connection from client 127.0.0.1", warning);
         assertThat(member.get("/metrics")).contains("quorate_tls_handshake_failures_total{use=\"client\",} 2.0");
+        assertThat(clientHandshakesFail(member)).isTrue();
+    }
+
+    private static boolean clientHandshakesFail(RunningMember member) throws Exception {
+        return Objects.requireNonNull(AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class).tls().clientHandshakesFail());
     }
 
     @Test

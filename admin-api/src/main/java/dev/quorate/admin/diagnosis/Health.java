@@ -18,7 +18,7 @@ public record Health(List<Problem> problems, @Nullable Tolerance tolerance) {
         Tolerance tolerance = Tolerance.of(members);
         var problems = new ArrayList<Problem>();
         problems.addAll(ServiceProblems.of(members, platform));
-        members.forEach(member -> problems.addAll(MemberProblems.of(member, platform)));
+        members.forEach(member -> problems.addAll(MemberProblems.of(member, members, platform)));
         problems.addAll(LinkProblems.of(members));
         problems.addAll(TwinProblems.of(members));
         if (platform == Platform.HOSTS) {
@@ -38,7 +38,7 @@ public record Health(List<Problem> problems, @Nullable Tolerance tolerance) {
     /** Returns the problems that a member sees in its own status. It cannot tell whether others have a quorum. */
     public static List<Problem> seenBy(MemberStatus status) {
         var self = new Observation(
-                status.id(), "Member " + status.id(), false, null, null, new Observation.Answer(Vitals.of(status)));
+                status.id(), "Member " + status.id(), false, false, null, null, new Observation.Answer(Vitals.of(status)));
         return of(List.of(self), Platform.HOSTS).problems().stream()
                 .filter(problem -> problem.code() != Problem.Code.NoQuorum)
                 .toList();

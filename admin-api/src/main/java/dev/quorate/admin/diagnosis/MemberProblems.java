@@ -1,16 +1,18 @@
 package dev.quorate.admin.diagnosis;
 
+import dev.quorate.admin.MemberStatus.DialFailure;
 import dev.quorate.admin.diagnosis.Observation.Answer;
 import dev.quorate.admin.diagnosis.Observation.Silence;
 import dev.quorate.admin.diagnosis.Problem.Code;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Finds the problems of one member. */
 final class MemberProblems {
     private MemberProblems() {}
 
-    static List<Problem> of(Observation member, Platform platform) {
+    static List<Problem> of(Observation member, List<Observation> all, Platform platform) {
         return switch (member.response()) {
             case Silence silence ->
                 List.of(Problem.failure(
@@ -18,7 +20,7 @@ final class MemberProblems {
                         member.id(),
                         member.name() + " does not respond: " + silence.error(),
                         afterSilence(silence, platform)));
-            case Answer answer -> of(member, answer, platform);
+            case Answer answer -> of(member, answer, all, platform);
         };
     }
 
@@ -38,7 +40,7 @@ final class MemberProblems {
                 : "Check that its process runs: 'systemctl status quorate'. If it has exited, its log says why.";
     }
 
-    private static List<Problem> of(Observation member, Answer answer, Platform platform) {
+    private static List<Problem> of(Observation member, Answer answer, List<Observation> all, Platform platform) {
         Vitals vitals = answer.vitals();
         var problems = new ArrayList<Problem>();
         if (vitals.isStoppedForItsTree()) {
@@ -67,7 +69,7 @@ final class MemberProblems {
             problems.add(Problem.failure(
                     Code.MemberNotInSync,
                     member.id(),
-                    member.name() + " is not in sync with a quorum",
+                    member.name() + " is not in sync with a quorum" + dialFailure(vitals, all),
                     "An election or a catch-up ends by itself. If this lasts, check that the members reach each other's"
                             + " peer port. If its log reports a slow disk, check its volume."));
         }
@@ -81,5 +83,15 @@ final class MemberProblems {
                             "Raise spec.storage.size, or delete data that is not needed.")));
         }
         return problems;
+    }
+
+    /** A peer that does not respond has a problem of its own, of which the failure is only an effect. */
+    private static String dialFailure(Vitals vitals, List<Observation> all) {
+        return vitals.dialFailures().stream()
+                .filter(failure -> all.stream()
+                        .anyMatch(peer -> Objects.equals(peer.id(), failure.member()) && peer.response() instanceof Answer))
+                .min(DialFailure.MOST_TELLING_FIRST)
+                .map(failure -> ", and cannot connect to member " + failure.member() + ": " + failure.message())
+                .orElse("");
     }
 }

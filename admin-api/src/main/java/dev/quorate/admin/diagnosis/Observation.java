@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id null for an endpoint that does not respond and belongs to no known member
  * @param name the subject of a sentence, such as {@code Member 2}
+ * @param terminating whether its Pod is being deleted
  * @param node the host or the Kubernetes node, or null if it is not known
  * @param zone null if it is not known
  */
@@ -14,6 +15,7 @@ public record Observation(
         @Nullable Integer id,
         String name,
         boolean voter,
+        boolean terminating,
         @Nullable String node,
         @Nullable String zone,
         Response response) {
@@ -37,9 +39,10 @@ public record Observation(
     /** @param servesAnyway whether the leader or Kubernetes says that the member is in sync */
     public record Silence(String error, boolean servesAnyway) implements Response {}
 
-    /** Returns whether the member counts toward the quorum now. */
+    /** Returns whether the member counts toward the quorum now, and is not about to stop. */
     boolean isServingVoter() {
         return voter
+                && !terminating
                 && switch (response) {
                     case Silence silence -> silence.servesAnyway();
                     case Answer answer ->

@@ -24,7 +24,8 @@ final class RedundancyProblems {
             problems.add(Problem.warning(
                     Code.NoSpareVoter,
                     null,
-                    "One more failure stops the ensemble: " + serving + " of its " + voters.size() + " voters serve",
+                    "One more failure stops the ensemble: " + serving + " of its " + voters.size() + " voters serve"
+                            + (voters.stream().anyMatch(Observation::terminating) ? " and are not terminating" : ""),
                     serving < voters.size()
                             ? "Bring back the missing voters before any restart or maintenance."
                             : platform.choose("Add a third voter.", "Raise spec.replicas to 3.")));

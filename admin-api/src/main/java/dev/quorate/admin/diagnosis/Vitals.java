@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId empty before bootstrap
  * @param exclusion why the member is excluded from the quorum, or null
+ * @param dialFailures empty while the member has a leader
  * @param unlistedServers those that get no data from this member, or this one if it gets none
  * @param divergence null unless it knows that the trees of some members differ
  */
@@ -25,6 +26,7 @@ public record Vitals(
         List<Pressure> pressures,
         List<MemberStatus.SlowLink> slowLinks,
         List<MemberStatus.Twin> twins,
+        List<MemberStatus.DialFailure> dialFailures,
         List<Integer> unappliedLines,
         List<Line> separateTrees,
         List<Integer> unlistedServers,
@@ -63,6 +65,7 @@ public record Vitals(
                 Pressure.of(status),
                 status.slowLinks().stream().limit(MAX_MEMBERS).toList(),
                 twins(status),
+                dialFailures(status),
                 lines == null
                         ? List.of()
                         : lines.unapplied().stream().limit(MAX_MEMBERS).toList(),
@@ -93,6 +96,16 @@ public record Vitals(
                 .limit(MAX_MEMBERS)
                 .map(twin -> new MemberStatus.Twin(twin.member(), ReplyText.shorten(twin.host(), MAX_HOST_CHARS)))
                 .toList();
+    }
+
+    private static List<MemberStatus.DialFailure> dialFailures(MemberStatus status) {
+        return status.dialFailures() == null || status.leader() != 0
+                ? List.of()
+                : status.dialFailures().stream()
+                        .limit(MAX_MEMBERS)
+                        .map(failure -> new MemberStatus.DialFailure(
+                                failure.member(), failure.kind(), ReplyText.shorten(failure.message())))
+                        .toList();
     }
 
     private static @Nullable Divergence divergence(MemberStatus status) {

@@ -46,7 +46,7 @@ class HealthTest {
     private static Health diagnose(Response... responses) {
         return Health.of(
                 IntStream.rangeClosed(1, responses.length)
-                        .mapToObj(id -> new Observation(id, "Member " + id, true, null, null, responses[id - 1]))
+                        .mapToObj(id -> new Observation(id, "Member " + id, true, false, null, null, responses[id - 1]))
                         .toList(),
                 Platform.HOSTS);
     }
@@ -110,9 +110,9 @@ class HealthTest {
             char letter = layout.charAt(i);
             String domain = String.valueOf(Character.toLowerCase(letter));
             Response response = Character.isLowerCase(letter) ? SERVING : DOWN;
-            voters.add(new Observation(voters.size() + 1, "Member", true, domain, domain, response));
+            voters.add(new Observation(voters.size() + 1, "Member", true, false, domain, domain, response));
         }
-        voters.add(new Observation(9, "Observer", false, "a", null, SERVING));
+        voters.add(new Observation(9, "Observer", false, false, "a", null, SERVING));
         Health health = Health.of(voters, Platform.KUBERNETES);
 
         assertThat(health.tolerance()).isEqualTo(new Tolerance(members, domains, domains));
@@ -229,5 +229,18 @@ class HealthTest {
                         .message())
                 .isEqualTo(
                         "The link between members 1 and 2 is flapping: it was interrupted three times in the last two minutes");
+    }
+
+    @Test
+    void memberWithoutALeaderSaysWhyItCannotReachAPeerThatResponds() {
+        String fields = """
+                "inSync":false,"leader":%d,"dialFailures":[{"member":2,"kind":"refused","message":"an effect"},
+                {"member":3,"kind":"unresolved","message":"no such name"}],""";
+        assertThat(diagnose(answer(3, fields.formatted(0)), DOWN, SERVING).problems())
+                .map(Problem::message)
+                .contains("Member 1 is not in sync with a quorum, and cannot connect to member 3: no such name");
+        assertThat(diagnose(answer(3, fields.formatted(3)), DOWN, SERVING).problems())
+                .map(Problem::message)
+                .contains("Member 1 is not in sync with a quorum");
     }
 }

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param name what the user calls it: an address, or the name of a Pod
  * @param uri the base URI to connect to, which may be a forwarded port
  * @param node the Kubernetes node of the Pod, or null
+ * @param terminating whether the Pod is being deleted
  */
-public record Endpoint(String name, URI uri, @Nullable String node) {
+public record Endpoint(String name, URI uri, @Nullable String node, boolean terminating) {
     public Endpoint(String name, URI uri) {
-        this(name, uri, null);
+        this(name, uri, null, false);
     }
 
     static Endpoint of(String scheme, String host, int port) {

@@ -190,7 +190,7 @@ public final class KubeTarget implements Target {
         if (admin == null) {
             ensemble();
         }
-        List<Pod> pods = runningPods();
+        List<Pod> pods = runningPods().stream().filter(pod -> !hasExited(pod)).toList();
         if (pods.isEmpty()) {
             throw new CliException(ExitCode.UNREACHABLE, "No Pod of " + name() + " is running");
         }
@@ -198,7 +198,8 @@ public final class KubeTarget implements Target {
                 .map(pod -> new Endpoint(
                         pod.getMetadata().getName(),
                         URI.create((usesHttps(pod) ? "https://" : "http://") + forward(pod, EnsembleNames.ADMIN_PORT)),
-                        pod.getSpec().getNodeName()))
+                        pod.getSpec().getNodeName(),
+                        pod.isMarkedForDeletion()))
                 .toList();
         if (admin == null || !current.equals(endpoints)) {
             if (admin != null) {
@@ -218,6 +219,14 @@ public final class KubeTarget implements Target {
                         && "Running".equals(pod.getStatus().getPhase()))
                 .filter(pod -> !isOfRemovedMember(pod, this::ensemble))
                 .toList();
+    }
+
+    /** A forward to such a Pod is closed at once, which looks like a fault of TLS. */
+    static boolean hasExited(Pod pod) {
+        return pod.getStatus().getContainerStatuses().stream()
+                .anyMatch(container -> EnsembleNames.MEMBER_CONTAINER.equals(container.getName())
+                        && container.getState() != null
+                        && container.getState().getRunning() == null);
     }
 
     /** On a dead node, the Pod of a replaced member stays Running and Terminating until that node is deleted. */

@@ -68,6 +68,7 @@ final class Observations {
                 report.id(),
                 report.id() == null ? Objects.requireNonNull(report.endpoint()).name() : "Member " + report.id(),
                 configured != null && configured.role().equals(MemberStatus.Member.VOTER),
+                report.endpoint() != null && report.endpoint().terminating(),
                 node(report, configured),
                 zone(status),
                 status == null

@@ -33,4 +33,14 @@ class KubeTargetTest {
                 .as(situation)
                 .isEqualTo(leftOut);
     }
+
+    @ParameterizedTest
+    @CsvSource({"running, false", "waiting, true", "terminated, true"})
+    void memberThatHasExitedIsNotAsked(String state, boolean exited) {
+        Pod pod = Serialization.unmarshal(
+                "status: {containerStatuses: [{name: proxy, state: {waiting: {}}}, {name: member, state: {%s: {}}}]}"
+                        .formatted(state),
+                Pod.class);
+        assertThat(KubeTarget.hasExited(pod)).isEqualTo(exited);
+    }
 }

@@ -23,7 +23,8 @@ final class PodsTarget implements Target {
                 .map(pod -> new Endpoint(
                         pod.getMetadata().getName(),
                         URI.create("http://" + pod.getStatus().getPodIP() + ":" + EnsembleNames.ADMIN_PORT),
-                        pod.getSpec().getNodeName()))
+                        pod.getSpec().getNodeName(),
+                        pod.isMarkedForDeletion()))
                 .toList();
         admin = new Admin(endpoints, false, () -> token, null, Duration.ofSeconds(30));
     }

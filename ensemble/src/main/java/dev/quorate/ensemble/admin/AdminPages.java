@@ -29,6 +29,7 @@ public final class AdminPages {
      * @param settings the runtime settings that are set, by zoo.cfg key; called from any thread
      * @param tls called from any thread
      * @param peerKeyIds called from any thread
+     * @param dialFailures called from any thread
      * @param supportedLevel the highest feature level that this release supports
      */
     public AdminPages(
@@ -37,13 +38,14 @@ public final class AdminPages {
             Supplier<SortedMap<String, String>> settings,
             Supplier<TlsStatus> tls,
             Supplier<List<String>> peerKeyIds,
+            Supplier<List<MemberStatus.DialFailure>> dialFailures,
             MigrationStatus.Support support,
             MemberStatus.MemoryBudget memoryBudget,
             BuildInfo build,
             int supportedLevel) {
         this.loop = loop;
         this.metricsPage = metricsPage;
-        this.statusPage = new StatusPage(build, supportedLevel, settings, tls, peerKeyIds, support, memoryBudget);
+        this.statusPage = new StatusPage(build, supportedLevel, settings, tls, peerKeyIds, dialFailures, support, memoryBudget);
     }
 
     /** Handles one request. The reply may be sent later and from another thread. */

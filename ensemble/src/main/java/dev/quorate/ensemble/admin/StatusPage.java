@@ -27,6 +27,7 @@ final class StatusPage {
     private final Supplier<SortedMap<String, String>> settings;
     private final Supplier<TlsStatus> tls;
     private final Supplier<List<String>> peerKeyIds;
+    private final Supplier<List<MemberStatus.DialFailure>> dialFailures;
     private final MigrationStatus.Support support;
     private final MemberStatus.MemoryBudget memoryBudget;
 
@@ -36,11 +37,13 @@ final class StatusPage {
             Supplier<SortedMap<String, String>> settings,
             Supplier<TlsStatus> tls,
             Supplier<List<String>> peerKeyIds,
+            Supplier<List<MemberStatus.DialFailure>> dialFailures,
             MigrationStatus.Support support,
             MemberStatus.MemoryBudget memoryBudget) {
         this.memoryBudget = memoryBudget;
         this.support = support;
         this.peerKeyIds = peerKeyIds;
+        this.dialFailures = dialFailures;
         this.tls = tls;
         this.build = build;
         this.supportedLevel = supportedLevel;
@@ -120,6 +123,7 @@ final class StatusPage {
                 .twins(view.status().twins().stream()
                         .map(twin -> new MemberStatus.Twin(MemberIds.number(twin.member()), twin.host()))
                         .toList())
+                .dialFailures(dialFailures.get())
                 .serverLines(serverLines(view.status().serverLines()))
                 .build();
     }

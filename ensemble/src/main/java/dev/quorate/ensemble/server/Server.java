@@ -425,6 +425,7 @@ public final class Server implements AutoCloseable {
                 live::overrides,
                 this::tlsStatus,
                 transport::keyIds,
+                transport::dialFailures,
                 ComponentSettings.migrationSupport(config),
                 ComponentSettings.memoryBudget(config),
                 build,

@@ -74,12 +74,12 @@ class AdminPagesTest {
                                 + "\"treeSize\":{\"bytes\":1000,\"limitBytes\":0,\"full\":false},"
                                 + "\"tls\":{\"secureClientPort\":0,\"clientPort\":\"plain\",\"peerPort\":\"plain\","
                                 + "\"adminPort\":\"plain\",\"dialsWithTls\":false,\"plainSessions\":1,\"tlsSessions\":0,"
-                                + "\"client\":null,\"quorum\":null},\"peerKeyIds\":[],"
+                                + "\"client\":null,\"quorum\":null,\"clientHandshakesFail\":false},\"peerKeyIds\":[],"
                                 + "\"heap\":{},\"memoryBudget\":{\"containerBytes\":900,\"treeBytes\":300,\"watchBytes\":100,"
                                 + "\"outstandingBytes\":10,\"unreadBytes\":30},\"migration\":{\"phase\":\"none\",\"attempt\":\"0x0\",\"batches\":0,"
                                 + "\"sourceZxid\":\"0x0\",\"empty\":true,\"contentDigest\":\"0x0\",\"sessionsNotExportable\":0,"
                                 + "\"support\":{\"ttlZnodes\":true,\"hardQuotas\":false,\"sasl\":false,\"maxRequestBytes\":1024}},"
-                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"limits\":[],\"divergence\":null,\"slowLinks\":[],\"twins\":[],\"serverLines\":null,\"settings\":{\"snapCount\":\"500\"}}\n");
+                                + "\"zone\":\"eu-1a\",\"diskSlow\":false,\"handedOverEpoch\":1,\"limits\":[],\"divergence\":null,\"slowLinks\":[],\"twins\":[],\"dialFailures\":[],\"serverLines\":null,\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
 
@@ -287,7 +287,8 @@ class AdminPagesTest {
                         new LoopGateway(loop, () -> memberView(status), 50),
                         metrics,
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
-                        () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null),
+                        () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null, false),
+                        List::of,
                         List::of,
                         new MigrationStatus.Support(true, false, false, 1024, null),
                         new MemberStatus.MemoryBudget(900, 300, 100, 10, 30),

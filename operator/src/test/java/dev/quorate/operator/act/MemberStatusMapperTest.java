@@ -46,6 +46,14 @@ class MemberStatusMapperTest {
     }
 
     @Test
+    void failedHandshakesAreReported() {
+        assertThat(report("""
+                {"tls":{"secureClientPort":2181,"clientPort":"tls","peerPort":"plain","adminPort":"plain","client":null,
+                "quorum":null,"dialsWithTls":false,"plainSessions":0,"tlsSessions":0,"clientHandshakesFail":true}}""").flags())
+                .contains(Flag.CLIENT_HANDSHAKES_FAIL);
+    }
+
+    @Test
     void memberIsUnfitToLeadOnlyIfEveryQuorumNeedsASlowLink() {
         String status = """
                 {"inSync":true,"voters":[1,2,3],

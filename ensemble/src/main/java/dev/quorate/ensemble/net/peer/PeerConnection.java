@@ -2,6 +2,7 @@ package dev.quorate.ensemble.net.peer;
 
 import static dev.quorate.ensemble.net.peer.PeerHandshake.ACCEPTED;
 
+import dev.quorate.admin.MemberStatus.DialFailure;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
@@ -91,6 +92,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
             TransportSettings settings,
             PeerAdmission admission,
             PeerRefusals refusals,
+            DialFailures dialFailures,
             PeerConnector connector,
             PeerTls tls,
             SecureRandom random,
@@ -253,6 +255,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
 
     /** Logs why the TLS handshake failed. The caller closes the connection. */
     void onTlsFailure(String reason) {
+        recordRefusal(reason);
         shared.refusals()
                 .onRefused(
                         Cause.TLS_HANDSHAKE,
@@ -396,6 +399,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
             case HandshakeAction.Admitted(boolean decides) -> {
                 frames.onAuthenticated();
                 shared.refusals().onAuthenticated(channel);
+                shared.dialFailures().onAdmitted(peer().id());
                 if (decides) {
                     loop.execute(() -> listener.onAuthenticated(this));
                 }
@@ -403,15 +407,27 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
             case HandshakeAction.Adopted(long order) -> loop.execute(() -> listener.onAdopted(this, order));
             case HandshakeAction.ReportRollback(var evidence) ->
                 loop.execute(() -> shared.admission().rollbackDetector().onEvidence(peer().id(), evidence));
-            case HandshakeAction.Refused(var cause, var reason) ->
+            case HandshakeAction.Refused(var cause, var reason) -> {
+                recordRefusal(reason);
                 shared.refusals()
                         .onRefused(
                                 cause,
                                 dialedId(),
                                 handshake.hasPeerHello() ? memberAt(peer().id()) : address(),
                                 reason);
-            case HandshakeAction.RefusedByPeer(var reason) -> shared.refusals().onRefusedByPeer(dialedId(), reason);
+            }
+            case HandshakeAction.RefusedByPeer(var reason) -> {
+                recordRefusal("that member refuses the connection with " + reason);
+                shared.refusals().onRefusedByPeer(dialedId(), reason);
+            }
             case HandshakeAction.Close(var reason) -> close(reason);
+        }
+    }
+
+    /** Only a dialed connection counts, because an unauthenticated one can claim any id. */
+    private void recordRefusal(String reason) {
+        if (dial instanceof Dial.ForLink(var peer)) {
+            shared.dialFailures().onFailed(peer, DialFailure.Kind.REFUSED, reason);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.peer;
 
+import dev.quorate.admin.MemberStatus.DialFailure.Kind;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
@@ -36,7 +37,7 @@ final class PeerConnector implements PeerDialer.Connector {
     /** ZooKeeper's default {@code cnxTimeout}. */
     private static final int LONG_ATTEMPT_MS = 5_000;
 
-    private record LogKey(int peerId, boolean resolved) {}
+    private record LogKey(int peerId, Kind kind) {}
 
     /** Creates the handler for a connection to a member. Runs on a resolver thread, because TLS generates keys. */
     interface Handlers {
@@ -49,6 +50,7 @@ final class PeerConnector implements PeerDialer.Connector {
     private final boolean dialsWithTls;
     private final Handlers handlers;
     private final IntPredicate isLinked;
+    private final DialFailures failures;
     private final RateLimitedLog warnings;
     /** One thread per lookup, so that a slow DNS server delays neither a channel nor the lookup of another peer. */
     private final ExecutorService resolver = Executors.newCachedThreadPool(
@@ -69,6 +71,7 @@ final class PeerConnector implements PeerDialer.Connector {
             boolean dialsWithTls,
             Handlers handlers,
             IntPredicate isLinked,
+            DialFailures failures,
             Logger log) {
         this.network = network;
         this.loop = loop;
@@ -76,6 +79,7 @@ final class PeerConnector implements PeerDialer.Connector {
         this.dialsWithTls = dialsWithTls;
         this.handlers = handlers;
         this.isLinked = isLinked;
+        this.failures = failures;
         this.warnings = new RateLimitedLog(log, WARNING_INTERVAL_MS);
     }
 
@@ -120,9 +124,9 @@ final class PeerConnector implements PeerDialer.Connector {
                 var handler = factory.create(dial);
                 loop.execute(() -> connect(dial, new InetSocketAddress(address, peer.port()), handler, onFailure));
             } catch (SSLException e) {
-                loop.execute(() -> fail(peer, true, "TLS cannot start: " + e.getMessage(), onFailure));
+                loop.execute(() -> fail(peer, Kind.REFUSED, "TLS cannot start: " + e.getMessage(), onFailure));
             } catch (UnknownHostException e) {
-                loop.execute(() -> fail(peer, false, "the host name cannot be resolved", onFailure));
+                loop.execute(() -> fail(peer, Kind.UNRESOLVED, "the host name cannot be resolved", onFailure));
             }
         });
     }
@@ -160,8 +164,15 @@ final class PeerConnector implements PeerDialer.Connector {
                 loop.execute(() -> timeouts.put(peer.id(), attempt));
             }
             if (!done.isSuccess()) {
-                loop.execute(() -> fail(peer, true, String.valueOf(done.cause().getMessage()), onFailure));
-            } else if (dial instanceof Dial.ForReplacement(var _, var replacement)) {
+                // Netty's text has the limit, which differs between attempts.
+                String reason = done.cause() instanceof ConnectTimeoutException
+                        ? "the connection timed out"
+                        : String.valueOf(done.cause().getMessage());
+                loop.execute(() -> fail(peer, Kind.UNREACHABLE, reason, onFailure));
+                return;
+            }
+            failures.onConnected(peer);
+            if (dial instanceof Dial.ForReplacement(var _, var replacement)) {
                 // Not in the handler, which learns of the connection only after the TLS handshake.
                 replacement.onStepStarted();
                 connecting.channel().closeFuture().addListener(_ -> replacement.onStepEnded());
@@ -169,11 +180,12 @@ final class PeerConnector implements PeerDialer.Connector {
         });
     }
 
-    private void fail(PeerAddress peer, boolean resolved, String reason, Runnable onFailure) {
+    private void fail(PeerAddress peer, Kind kind, String reason, Runnable onFailure) {
         if (!closed && !isLinked.test(peer.id())) {
+            failures.onFailed(peer, kind, reason);
             warnings.warn(
                     System.nanoTime() / 1_000_000,
-                    new LogKey(peer.id(), resolved),
+                    new LogKey(peer.id(), kind),
                     "Cannot connect to member {} at {}: {}",
                     MemberIds.number(peer.id()),
                     LogText.quote(peer.host() + ":" + peer.port()),

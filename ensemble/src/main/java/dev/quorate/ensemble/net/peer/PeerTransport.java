@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.peer;
 
+import dev.quorate.admin.MemberStatus.DialFailure;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.port.TreeInquiries;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
@@ -41,6 +42,7 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
     private final Executor loop;
     private final PeerCounters counters = new PeerCounters();
     private final SecureRandom random = new SecureRandom();
+    private final DialFailures dialFailures = new DialFailures(() -> System.nanoTime() / 1_000_000);
     private final PeerAdmission admission;
     private final PeerRefusals refusals;
     private final PeerConnector connector;
@@ -86,7 +88,7 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
         this.admission = new PeerAdmission(settings.key(), rollbackDetector, twins);
         this.refusals = new PeerRefusals(counters, log);
         this.connector =
-                new PeerConnector(network, loop, settings, tls.dialsWithTls(), this::prepareDial, this::isLinked, log);
+                new PeerConnector(network, loop, settings, tls.dialsWithTls(), this::prepareDial, this::isLinked, dialFailures, log);
         this.dialers = new PeerDialers(connector, admission::selfId, this::isLinked, settings.timeoutMs());
         this.links = new PeerLinks(settings, dialers, rollbackDetector, twins, diskIsFull, counters, log);
         this.port = new ListeningPort(
@@ -129,6 +131,11 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
     public List<String> keyIds() {
         var proof = admission.proof();
         return proof == null ? List.of() : proof.keyIds();
+    }
+
+    /** Returns why some peers have no link, for the status. Any thread may call this. */
+    public List<DialFailure> dialFailures() {
+        return dialFailures.list();
     }
 
     public PeerCounters counters() {
@@ -248,7 +255,7 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
                 refusals.onAccepted(channel);
             }
             var frames = new PeerFrames();
-            var shared = new PeerConnection.Shared(settings, admission, refusals, connector, tls, random, loop, links);
+            var shared = new PeerConnection.Shared(settings, admission, refusals, dialFailures, connector, tls, random, loop, links);
             var connection = new PeerConnection(channel, frames, dial, shared);
             // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()

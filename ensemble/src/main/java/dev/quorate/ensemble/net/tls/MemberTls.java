@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.tls;
 
+import dev.quorate.admin.LimitStatus;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.settings.ClientAuth;
@@ -93,7 +94,8 @@ public final class MemberTls implements AutoCloseable {
                 plainSessions,
                 tlsSessions,
                 loaded(client),
-                loaded(quorum));
+                loaded(quorum),
+                client != null && client.hasFailedWithin(LimitStatus.RECENT_MS));
     }
 
     private static String text(PortMode mode) {

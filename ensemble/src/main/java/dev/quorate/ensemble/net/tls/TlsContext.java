@@ -46,6 +46,7 @@ public final class TlsContext {
     private final LongAdder failedHandshakes = new LongAdder();
 
     private volatile TlsMaterial material;
+    private volatile @Nullable Long lastFailureNs;
     private volatile @Nullable String reloadError;
 
     /** @param name {@code client} or {@code quorum} */
@@ -176,8 +177,17 @@ public final class TlsContext {
         outstandingHandshakes.decrement();
     }
 
-    void onHandshakeFailed() {
+    /** @param attempted false if the other side has sent nothing, like a port scan or a load balancer's check */
+    void onHandshakeFailed(boolean attempted) {
         failedHandshakes.increment();
+        if (attempted) {
+            lastFailureNs = System.nanoTime();
+        }
+    }
+
+    boolean hasFailedWithin(long ms) {
+        Long atNs = lastFailureNs;
+        return atNs != null && System.nanoTime() - atNs < TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
     /**

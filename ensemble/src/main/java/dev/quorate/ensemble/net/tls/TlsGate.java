@@ -87,8 +87,8 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
             timeout = context().executor().schedule(this::onTimeout, owedMs, TimeUnit.MILLISECONDS);
             return;
         }
-        fail((engine == null ? "it sent nothing" : "the TLS handshake did not complete") + " within " + timeoutMs
-                + " ms");
+        boolean attempted = engine != null;
+        fail((attempted ? "the TLS handshake did not complete" : "it sent nothing") + " within " + timeoutMs + " ms", attempted);
     }
 
     void startHandshake(SSLEngine started) {
@@ -228,8 +228,12 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
     /** @param reason must contain no unescaped text from the other side */
     void fail(String reason) {
+        fail(reason, true);
+    }
+
+    private void fail(String reason, boolean attempted) {
         if (decide()) {
-            tls.onHandshakeFailed();
+            tls.onHandshakeFailed(attempted);
             onFailure.accept(reason);
             // The TLS handler sends its alert after it has reported the failure.
             context().executor().execute(() -> context().close());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.MemberStatus.DialFailure;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
@@ -163,6 +164,12 @@ class PeerTransportTest {
         await().untilAsserted(() -> assertThat(peers.get(0).transport.counters().authFailures()
                         + peers.get(1).transport.counters().authFailures())
                 .isPositive());
+        await().untilAsserted(() -> assertThat(peers)
+                .allSatisfy(peer -> assertThat(peer.transport.dialFailures())
+                        .singleElement()
+                        .extracting(DialFailure::message)
+                        .asString()
+                        .contains("the peer keys differ")));
         assertNeverLinked();
     }
 
@@ -477,6 +484,13 @@ class PeerTransportTest {
                 .asString()
                 .startsWith("WARN Cannot connect to member 2 at \"127.0.0.1:"
                         + addresses.get(1).getPort()));
+        assertThat(peers.get(0).transport.dialFailures())
+                .extracting(DialFailure::kind)
+                .containsExactly(DialFailure.Kind.UNREACHABLE);
+
+        peers.add(new TestPeer(2, addresses, KEY).start("c"));
+        awaitPair();
+        assertThat(peers.get(0).transport.dialFailures()).isEmpty();
     }
 
     @Test
@@ -487,6 +501,9 @@ class PeerTransportTest {
         peers.get(0).setPeers(2, List.of(new PeerAddress(2, "[x]", 2888)));
         await().untilAsserted(() -> assertThat(peers.get(0).log.lines())
                 .containsExactly("WARN Cannot connect to member 2 at \"[x]:2888\": the host name cannot be resolved"));
+        assertThat(peers.get(0).transport.dialFailures())
+                .containsExactly(
+                        new DialFailure(2, DialFailure.Kind.UNRESOLVED, "the host name cannot be resolved (\"[x]:2888\")"));
     }
 
     @Test

@@ -68,6 +68,7 @@ class TlsGateTest {
             release.complete(true);
             assertThat(handshake.get()).isTrue();
             assertThat(context.failedHandshakes()).isOne();
+            assertThat(context.hasFailedWithin(LIMIT.toMillis())).as("a silent connection is no client").isFalse();
         } finally {
             release.complete(true);
             group.shutdownGracefully(0, LIMIT.toSeconds(), TimeUnit.SECONDS).sync();
@@ -101,6 +102,8 @@ class TlsGateTest {
         }
         assertThat(nettyLog.messages()).isEmpty();
         assertThat(context.failedHandshakes()).isEqualTo(ATTEMPTS);
+        assertThat(context.hasFailedWithin(LIMIT.toMillis())).isTrue();
+        assertThat(context.hasFailedWithin(0)).isFalse();
         assertThat(context.outstandingHandshakes()).isZero();
     }
 

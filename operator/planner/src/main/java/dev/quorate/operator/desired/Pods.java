@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the Pod of one member. */
 public final class Pods {
     /** Incremented when the operator's part of the template changes. A member gets it when its Pod is next created. */
-    static final int TEMPLATE_REVISION = 12;
+    static final int TEMPLATE_REVISION = 13;
 
     static final String CONTAINER = EnsembleNames.MEMBER_CONTAINER;
 
@@ -243,8 +243,9 @@ public final class Pods {
                 .addAllToVolumeMounts(PodApi.readAll(template.volumeMounts(), VolumeMount.class))
                 .withLifecycle(PodTermination.of(desired.spec()).lifecycle())
                 .withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
-                .withLivenessProbe(probe("/livez", 10, 5, 6))
+                .withLivenessProbe(livenessProbe())
                 .withReadinessProbe(probe("/readyz", 1, 1, 3))
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .build();
     }
 
@@ -305,6 +306,14 @@ public final class Pods {
             texts.forEach((resource, quantity) -> quantities.put(resource, Quantity.parse(quantity)));
         }
         return quantities;
+    }
+
+    /** The shortest grace period cuts the preStop sleep short. A member that hangs has left the Services long ago. */
+    private static Probe livenessProbe() {
+        return probe("/livez", 10, 5, 6)
+                .edit()
+                .withTerminationGracePeriodSeconds(1L)
+                .build();
     }
 
     private static Probe probe(String path, int periodSeconds, int timeoutSeconds, int failures) {

@@ -196,6 +196,7 @@ final class SimulatedMembers {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         null));
     }
 

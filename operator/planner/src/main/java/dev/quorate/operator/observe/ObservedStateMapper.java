@@ -383,20 +383,7 @@ public final class ObservedStateMapper {
                                     .thenCommand(logCommand(pod, container)));
         }
         return Optional.of(
-                Explanation.of(last == null ? reason : reason + ": " + describeExitCode(last.getExitCode())));
-    }
-
-    /** Describes an exit code of the server. */
-    static String describeExitCode(@Nullable Integer code) {
-        return switch (code == null ? -1 : code) {
-            case 2 -> "the server rejected its configuration (exit code 2); see the container log";
-            case 3 -> "the server ran out of heap (exit code 3): raise spec.resources.limits.memory";
-            case 10 -> "the server hit a disk error (exit code 10); see the container log";
-            case 11 -> "the server rejected the data on its volume (exit code 11); see the container log";
-            case 13 -> "the release does not support the ensemble's feature level (exit code 13)";
-            case 137 -> "the container was killed (exit code 137), often for lack of memory";
-            default -> "the container terminated with exit code " + code + "; see the container log";
-        };
+                Explanation.of(last == null ? reason : reason + ": " + ServerExit.describe(last)));
     }
 
     static Optional<PodCondition> condition(Pod pod, String type, String status) {

@@ -2,7 +2,6 @@ package dev.quorate.operator.observe;
 
 import static dev.quorate.operator.observe.ObservedStateMapper.condition;
 
-import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import java.util.List;
@@ -44,14 +43,7 @@ final class PodDelays {
                         ObservedStateMapper.isServer(container) && !Boolean.TRUE.equals(container.getReady()))
                 .flatMap(ObservedStateMapper::terminations)
                 .findFirst()
-                .map(PodDelays::describe);
-    }
-
-    private static String describe(ContainerStateTerminated exit) {
-        return "OOMKilled".equals(exit.getReason())
-                ? "the container was OOMKilled (exit code " + exit.getExitCode()
-                        + "): raise spec.resources.limits.memory"
-                : ObservedStateMapper.describeExitCode(exit.getExitCode());
+                .map(ServerExit::describe);
     }
 
     private static Optional<String> otherContainer(Pod pod) {

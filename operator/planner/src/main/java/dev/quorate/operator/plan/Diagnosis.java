@@ -11,6 +11,7 @@ import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.objects.CredentialRotation;
 import dev.quorate.operator.plan.objects.MetadataRules;
 import dev.quorate.operator.plan.objects.OptionalObjects;
+import dev.quorate.operator.plan.pods.PeerCauses;
 import dev.quorate.operator.plan.pods.PlacementAdvice;
 import dev.quorate.operator.plan.pods.PodCauses;
 import dev.quorate.operator.plan.recovery.QuorumLoss;
@@ -288,7 +289,8 @@ public final class Diagnosis {
         if (exclusion != null) {
             return Optional.of(new Problem(
                     Reason.MemberStaysOut,
-                    pod.name() + " is excluded from the quorum: " + PodCauses.exclusionCause(exclusion)));
+                    pod.name() + " is excluded from the quorum: " + PodCauses.exclusionCause(exclusion)
+ + PeerCauses.describe(observed, pod.id())));
         }
         if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS && !pod.terminating()) {
             return Optional.of(notReady(observed, pod.id(), PodCauses.cutOff(observed, pod)));

@@ -7,6 +7,9 @@ import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.ProblemStatus;
 import dev.quorate.crds.ToleranceStatus;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.Problem.Severity;
 import java.util.Arrays;
@@ -99,6 +102,23 @@ public final class ProblemStatuses {
                 "Follow the message, or look up " + reason + " in the manual.");
     }
 
+    /** Any process that reaches the client port can cause this, so it changes no condition, and quotes no client. */
+    static Optional<ProblemStatus> failedHandshakes(ObservedState observed) {
+        if (observed.freshReports().stream().noneMatch(report -> report.is(MemberReport.Flag.CLIENT_HANDSHAKES_FAIL))) {
+            return Optional.empty();
+        }
+        return Optional.of(new ProblemStatus(
+                StatusReason.ClientHandshakesFail.name(),
+                Problem.Severity.WARNING.text(),
+                null,
+                null,
+                null,
+                "A client has failed its TLS handshake within the last minute",
+                "Check that it uses TLS and has loaded the current ca.crt. For its address and the cause, run "
+                        + observed.names().kubectl() + "logs --tail=1000 -l " + Labels.selectorText(observed.names())
+                        + " | grep -F '(TLS)'"));
+    }
+
     private static ProblemStatus status(Problem problem) {
         return new ProblemStatus(
                 problem.code().name(),
@@ -131,7 +151,8 @@ public final class ProblemStatuses {
     public static List<ProblemStatus> begun(@Nullable EnsembleStatus before, EnsembleStatus after) {
         Set<List<String>> known = of(before).map(ProblemStatuses::identity).collect(Collectors.toSet());
         return of(after)
-                .filter(problem -> CODES.contains(problem.code())
+                .filter(problem -> (CODES.contains(problem.code())
+ || problem.code().equals(StatusReason.ClientHandshakesFail.name()))
                         && !IN_CONDITIONS.contains(problem.code())
                         && !known.contains(identity(problem)))
                 .toList();

@@ -16,6 +16,7 @@ public enum StatusReason {
     Settled,
     WaitsForHuman,
     AnotherOperator,
+    ClientHandshakesFail,
     Sound,
     ReconcileFailed,
     BackupPending,

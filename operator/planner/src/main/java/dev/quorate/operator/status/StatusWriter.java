@@ -71,7 +71,9 @@ public record StatusWriter(
         // A deferred problem blocks nothing, so it goes last.
         failure.ifPresent(
                 problem -> problems.add(problem.severity() == Severity.DEFERRED ? problems.size() : 0, problem));
-        return new StatusWriter(observed, decision, problems, before, generation, now, lease).write();
+        return ProblemStatuses.adding(
+                new StatusWriter(observed, decision, problems, before, generation, now, lease).write(),
+                ProblemStatuses.failedHandshakes(observed));
     }
 
     private EnsembleStatus write() {

@@ -196,4 +196,10 @@ class PodTemplateTest {
         assertThat(pod.getSpec().getContainers().getFirst().getLifecycle()).isNull();
         assertThat(pod.getSpec().getTerminationGracePeriodSeconds()).isEqualTo(graceSeconds);
     }
+
+    @Test
+    void failedLivenessProbeDoesNotWaitForTheSleep() {
+        assertThat(member("").getLifecycle().getPreStop().getSleep().getSeconds()).isEqualTo(15);
+        assertThat(member("").getLivenessProbe().getTerminationGracePeriodSeconds()).isOne();
+    }
 }

@@ -236,7 +236,7 @@ final class ModelObserver {
         Set<MemberReport.Flag> flags = Flags.where(MemberReport.Flag.class, flag -> switch (flag) {
             case BOOTSTRAPPED -> pvc.diskOf != null;
             case IN_SYNC -> inSync;
-            case AWAITS_READMISSION, CLOSED_TO_CLIENTS -> false;
+            case AWAITS_READMISSION, CLOSED_TO_CLIENTS, CLIENT_HANDSHAKES_FAIL -> false;
             case TREE_FULL -> cluster.treeFull;
             case TREES_DIFFER -> cluster.differing.stream().anyMatch(cluster::isMember);
             case OWN_TREE_DIFFERS -> cluster.differing.contains(id);

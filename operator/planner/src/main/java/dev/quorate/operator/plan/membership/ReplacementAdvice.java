@@ -7,6 +7,7 @@ import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.MemberContacts;
+import java.util.List;
 import java.util.Optional;
 
 /** Tells the administrator how a lost member gets replaced, or that this is already happening. */
@@ -19,6 +20,9 @@ public final class ReplacementAdvice {
                 .flatMap(identity -> underWay(observed, Membership.of(observed, identity), id));
         if (underWay.isPresent()) {
             return underWay.get();
+        }
+        if (isOnlyMember(observed, id) && !observed.serves(id)) {
+            return Explanation.of("The only member cannot be replaced, because no other has its data");
         }
         boolean losesData = !observed.pvcs().containsKey(id) || observed.losesVolume(id);
         if (observed.planningInputs().replace().contains(id) || losesData) {
@@ -34,6 +38,12 @@ public final class ReplacementAdvice {
                 : "The operator replaces the member when it has not served for " + limitSeconds
                         + " s. To replace it now: ";
         return Explanation.of(lead).thenCommand(command);
+    }
+
+    private static boolean isOnlyMember(ObservedState observed, int id) {
+        return IdentityResolver.of(observed)
+                .filter(identity -> Membership.of(observed, identity).all().equals(List.of(id)))
+                .isPresent();
     }
 
     private static String startsWhen(ObservedState observed, int id) {

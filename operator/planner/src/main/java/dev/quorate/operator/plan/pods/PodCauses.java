@@ -1,5 +1,7 @@
 package dev.quorate.operator.plan.pods;
 
+import dev.quorate.admin.MemberStatus.DialFailure;
+import dev.quorate.crds.PodTemplate;
 import dev.quorate.operator.plan.membership.ReplacementAdvice;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -7,6 +9,8 @@ import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.storage.UnboundPvcRules;
+import io.fabric8.kubernetes.api.model.Affinity;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a member's Pod is not serving. The node comes first, because its state causes most other symptoms. */
@@ -17,6 +21,10 @@ public final class PodCauses {
     /** A healthy provisioner usually needs less. */
     private static final long PROVISIONING_MS = 30_000;
 
+    private static final String ZONE_ADVICE =
+            ". spec.podTemplate.affinity requires a zone for each member. For more members than zones, change its"
+                    + " topologyKey to kubernetes.io/hostname before you scale up";
+
     private PodCauses() {}
 
     /** Returns why Kubernetes does not run the Pod, or null if it reports no cause. */
@@ -24,6 +32,9 @@ public final class PodCauses {
         NodeTrouble node = observed.planningInputs().nodes().troubles().get(pod.id());
         Explanation trouble = pod.status().trouble();
         if (trouble != null && node == null) {
+            if (pod.flags().contains(ObservedPod.Flag.REPELLED) && needsZoneOfItsOwn(observed)) {
+                return withUnboundPvcs(observed, pod, trouble.then(ZONE_ADVICE));
+            }
             return withUnboundPvcs(observed, pod, trouble);
         }
         if (trouble == null || node == null || pod.node() != null) {
@@ -38,6 +49,15 @@ public final class PodCauses {
                 .then(trouble);
     }
 
+    private static boolean needsZoneOfItsOwn(ObservedState observed) {
+        return Optional.ofNullable(observed.spec().podTemplate())
+                .map(PodTemplate::affinity)
+                .map(Affinity::getPodAntiAffinity)
+                .stream()
+                .flatMap(apart -> apart.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
+                .anyMatch(term -> "topology.kubernetes.io/zone".equals(term.getTopologyKey()));
+    }
+
     /** Returns the rest of a sentence that starts with the name of a Pod whose member is not Ready. */
     public static Explanation notReady(ObservedState observed, ObservedPod pod) {
         return observed.planningInputs().isNodeNotReady(pod.id())
@@ -50,8 +70,14 @@ public final class PodCauses {
                                 progress(pod, observed.report(pod.id()).orElse(null)) + networkAdvice(observed, pod)));
     }
 
-    /** Follows the last member's cause if all members respond to the operator, and none has found a leader for long. */
+    /**
+     * Returns why the member gets no link, if it knows. Otherwise a guess follows the last member's cause, if all members
+     * respond to the operator and none has found a leader for long.
+     */
     private static String networkAdvice(ObservedState observed, ObservedPod pod) {
+        if (!pod.terminating() && PeerCauses.of(observed, pod.id()).isPresent()) {
+            return PeerCauses.describe(observed, pod.id());
+        }
         boolean allAlone = observed.pods().values().stream()
                 .allMatch(each -> each.status().unreadyMs() > NO_LEADER_MS
                         && observed.report(each.id())
@@ -120,14 +146,20 @@ public final class PodCauses {
         boolean twin = observed.freshReports().stream()
                 .flatMap(report -> report.vitals().twins().stream())
                 .anyMatch(each -> each.member() == pod.id());
-        return Explanation.of("cannot find the leader, although one exists. ")
-                .then(
-                        twin
-                                ? Explanation.of(
-                                        "Two processes claim its id, and the other members refuse one of them. Stop the other process")
-                                : Explanation.of(
-                                                "Check that it and the other members can reach each other's peer ports. ")
-                                        .then(ReplacementAdvice.of(observed, pod.id())));
+        Explanation lost = Explanation.of("cannot find the leader, although one exists");
+        if (twin) {
+            return lost.then(
+                    ". Two processes claim its id, and the other members refuse one of them. Stop the other process");
+        }
+        Optional<DialFailure.Kind> failure = PeerCauses.of(observed, pod.id()).map(DialFailure::kind);
+        Explanation cause = lost.then(
+                failure.isPresent()
+                        ? PeerCauses.describe(observed, pod.id())
+                        : ". Check that it and the other members can reach each other's peer ports");
+        // A successor may get another node, but it gets the same DNS, key and certificate.
+        return failure.filter(kind -> kind != DialFailure.Kind.UNREACHABLE).isPresent()
+                ? cause
+                : cause.then(". ").then(ReplacementAdvice.of(observed, pod.id()));
     }
 
     /** Returns the cause of an exclusion without the member's advice, which is meant for plain hosts. */

@@ -55,7 +55,9 @@ public record MemberReport(
         /** It reaches no quorum without a slow or flapping link. */
         SLOW_LINKS,
         /** It rejects writes that grow the data, because no quorum has space for them. */
-        REFUSES_WRITES
+        REFUSES_WRITES,
+        /** A client has failed its TLS handshake within the last minute. */
+        CLIENT_HANDSHAKES_FAIL
     }
 
     /**

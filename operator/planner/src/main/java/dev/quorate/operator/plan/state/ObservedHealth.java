@@ -80,6 +80,7 @@ public final class ObservedHealth {
                 id,
                 "Member " + id,
                 voter,
+                observed.isTerminating(id),
                 pod == null ? null : pod.node(),
                 observed.zone(id).orElse(null),
                 observed.report(id)

@@ -23,6 +23,7 @@ public final class TestReport {
     private final String podUid;
     private final Set<Flag> flags = EnumSet.of(Flag.BOOTSTRAPPED, Flag.IN_SYNC);
     private long atMs;
+    private List<MemberStatus.DialFailure> dialFailures = List.of();
     private Election election = new Election(Role.FOLLOWER, 1, null, 0);
     private Data data = new Data("cr", 1, 0, null, 0);
     private Committed committed = committed(1, 3, List.of(1, 2, 3), List.of());
@@ -71,6 +72,11 @@ public final class TestReport {
         return this;
     }
 
+    public TestReport failing(MemberStatus.DialFailure... failures) {
+        dialFailures = List.of(failures);
+        return this;
+    }
+
     public TestReport handedOver(long epoch) {
         election = new Election(election.role(), election.leader(), election.exclusionReason(), epoch);
         return this;
@@ -104,11 +110,16 @@ public final class TestReport {
                 committed,
                 new Loaded(new TreeMap<>(), null, List.of()),
                 0,
-                vitals(data.clusterId(), flags, election.exclusionReason()));
+                vitals(data.clusterId(), flags, election.exclusionReason(), dialFailures));
     }
 
     /** Returns the vitals of a member with these flags. */
     public static Vitals vitals(String clusterId, Set<Flag> flags, @Nullable String exclusion) {
+        return vitals(clusterId, flags, exclusion, List.of());
+    }
+
+    private static Vitals vitals(
+            String clusterId, Set<Flag> flags, @Nullable String exclusion, List<MemberStatus.DialFailure> dialFailures) {
         return new Vitals(
                 clusterId,
                 flags.contains(Flag.IN_SYNC),
@@ -121,6 +132,7 @@ public final class TestReport {
                         : List.of(),
                 flags.contains(Flag.SLOW_LINKS) ? List.of(new MemberStatus.SlowLink(2, true)) : List.of(),
                 List.of(),
+                dialFailures,
                 List.of(),
                 List.of(),
                 List.of(),
