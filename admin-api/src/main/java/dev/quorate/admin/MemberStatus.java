@@ -108,7 +108,10 @@ public record MemberStatus(
         @MayBeNull @Nullable Divergence divergence,
         @Opt List<SlowLink> slowLinks,
         @Opt List<Twin> twins,
-        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<DialFailure> dialFailures,
+
+        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        List<DialFailure> dialFailures,
+
         @MayBeNull @Nullable ServerLines serverLines,
         SortedMap<String, String> settings) {
 

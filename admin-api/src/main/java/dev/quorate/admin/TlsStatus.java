@@ -29,7 +29,9 @@ public record TlsStatus(
         int tlsSessions,
         @MayBeNull @Nullable Loaded client,
         @MayBeNull @Nullable Loaded quorum,
-        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean clientHandshakesFail) {
+
+        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Boolean clientHandshakesFail) {
     public static final String PLAIN = "plain";
     public static final String BOTH = "both";
     public static final String TLS = "tls";

@@ -19,18 +19,25 @@ class ChartReleaseTest {
         List<JsonNode> operator = objects(chart.operatorYaml());
         List<JsonNode> install = objects(chart.installYaml());
 
-        assertThat(operator).map(object -> object.path("kind").asText()).contains("Deployment").doesNotContain("Namespace");
+        assertThat(operator)
+                .map(object -> object.path("kind").asText())
+                .contains("Deployment")
+                .doesNotContain("Namespace");
         assertThat(install.subList(1, install.size())).isEqualTo(operator);
         assertThat(install.getFirst().path("kind").asText()).isEqualTo("Namespace");
         JsonNode annotations = install.getFirst().at("/metadata/annotations");
         assertThat(annotations.path("argocd.argoproj.io/sync-options").asText()).isEqualTo("Prune=false,Delete=false");
-        assertThat(annotations.path("kustomize.toolkit.fluxcd.io/prune").asText()).isEqualTo("disabled");
+        assertThat(annotations.path("kustomize.toolkit.fluxcd.io/prune").asText())
+                .isEqualTo("disabled");
         assertThat(Files.readString(Path.of("../docs/get-started/install.md")))
                 .contains("apply --server-side -f operator.yaml")
                 .doesNotContain("apply --server-side -f install.yaml");
     }
 
     private static List<JsonNode> objects(String yaml) throws IOException {
-        return new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll();
+        return new YAMLMapper()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(yaml)
+                .readAll();
     }
 }

@@ -97,7 +97,8 @@ class PlacementPageTest {
     void productionExampleGrowsToFiveMembersInThreeZones() throws Exception {
         var example = Serialization.unmarshal(
                 Files.readString(Path.of("../docs/examples/production.yaml")).split("\n---\n", -1)[0], Ensemble.class);
-        String affinity = Serialization.asJson(Objects.requireNonNull(example.getSpec().podTemplate()).affinity());
+        String affinity = Serialization.asJson(
+                Objects.requireNonNull(example.getSpec().podTemplate()).affinity());
         List<String> nodes = scheduleSpec("spec: {podTemplate: {affinity: " + affinity + "}}", 5);
         assertThat(nodes).doesNotHaveDuplicates().doesNotContain(PENDING);
         assertThat(zones(nodes.subList(0, 3))).containsExactly('a', 'b', 'c');

@@ -103,7 +103,8 @@ class ReleaseInstallTest {
     void operatorYamlGivesAnOperatorForAllNamespacesAndItsDeletionKeepsTheNamespace() throws Exception {
         String namespace = "from-manifest";
         var objects = client.resourceList(Files.readString(copyOf("operator.yaml")));
-        var home = client.resource("{\"apiVersion\": \"v1\", \"kind\": \"Namespace\", \"metadata\": {\"name\": \"quorate-system\"}}");
+        var home = client.resource(
+                "{\"apiVersion\": \"v1\", \"kind\": \"Namespace\", \"metadata\": {\"name\": \"quorate-system\"}}");
         home.create();
         try (var ports = new PodPorts(client, namespace, nodes.address())) {
             objects.resources().forEach(Resource::serverSideApply);

@@ -38,7 +38,13 @@ public record Health(List<Problem> problems, @Nullable Tolerance tolerance) {
     /** Returns the problems that a member sees in its own status. It cannot tell whether others have a quorum. */
     public static List<Problem> seenBy(MemberStatus status) {
         var self = new Observation(
-                status.id(), "Member " + status.id(), false, false, null, null, new Observation.Answer(Vitals.of(status)));
+                status.id(),
+                "Member " + status.id(),
+                false,
+                false,
+                null,
+                null,
+                new Observation.Answer(Vitals.of(status)));
         return of(List.of(self), Platform.HOSTS).problems().stream()
                 .filter(problem -> problem.code() != Problem.Code.NoQuorum)
                 .toList();

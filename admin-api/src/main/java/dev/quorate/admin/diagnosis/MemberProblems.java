@@ -89,7 +89,8 @@ final class MemberProblems {
     private static String dialFailure(Vitals vitals, List<Observation> all) {
         return vitals.dialFailures().stream()
                 .filter(failure -> all.stream()
-                        .anyMatch(peer -> Objects.equals(peer.id(), failure.member()) && peer.response() instanceof Answer))
+                        .anyMatch(peer ->
+                                Objects.equals(peer.id(), failure.member()) && peer.response() instanceof Answer))
                 .min(DialFailure.MOST_TELLING_FIRST)
                 .map(failure -> ", and cannot connect to member " + failure.member() + ": " + failure.message())
                 .orElse("");

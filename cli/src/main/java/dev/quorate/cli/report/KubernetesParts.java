@@ -69,7 +69,9 @@ final class KubernetesParts {
                         inNamespace(namespace, "persistentvolumeclaims")
                                 + selecting("quorate.dev/ensemble=" + kube.name())));
         parts.start("the Events", this::putEvents);
-        parts.start("the operator's Pods and logs", () -> putOperator(ensemble.at("/status/operatorLease").asText()));
+        parts.start(
+                "the operator's Pods and logs",
+                () -> putOperator(ensemble.at("/status/operatorLease").asText()));
     }
 
     /** Conditions, Events and the JVM quote a value that they reject. */
@@ -89,8 +91,9 @@ final class KubernetesParts {
     /** @param lease as NAMESPACE/NAME, or empty. Other namespaces may have the operators of other teams */
     private void putOperator(String lease) throws IOException {
         String home = lease.matches("[a-z0-9-]+/.+") ? lease.substring(0, lease.indexOf('/')) : namespace;
-        List<JsonNode> pods =
-                putList("operator-pods", inNamespace(home, "pods") + selecting(OPERATOR_LABELS) + "&limit=" + MAX_OPERATOR_PODS);
+        List<JsonNode> pods = putList(
+                "operator-pods",
+                inNamespace(home, "pods") + selecting(OPERATOR_LABELS) + "&limit=" + MAX_OPERATOR_PODS);
         if (pods.isEmpty()) {
             parts.miss("the operator's logs", "no Pod in the namespace " + home + " has the labels " + OPERATOR_LABELS);
         }

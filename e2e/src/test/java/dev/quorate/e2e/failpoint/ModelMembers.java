@@ -206,7 +206,8 @@ final class ModelMembers {
                 .writesRefused(false)
                 .settings(new TreeMap<>())
                 .treeSize(new MemberStatus.TreeSize(0, 0, false))
-                .tls(new TlsStatus(0, TlsStatus.PLAIN, TlsStatus.PLAIN, TlsStatus.PLAIN, false, 0, 0, null, null, false))
+                .tls(new TlsStatus(
+                        0, TlsStatus.PLAIN, TlsStatus.PLAIN, TlsStatus.PLAIN, false, 0, 0, null, null, false))
                 .peerKeyIds(List.of())
                 .heap(new MemberStatus.Heap(0, 0))
                 .memoryBudget(new MemberStatus.MemoryBudget(0, 0, 0, 0, 0))

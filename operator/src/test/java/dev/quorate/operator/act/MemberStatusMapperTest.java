@@ -49,8 +49,7 @@ class MemberStatusMapperTest {
     void failedHandshakesAreReported() {
         assertThat(report("""
                 {"tls":{"secureClientPort":2181,"clientPort":"tls","peerPort":"plain","adminPort":"plain","client":null,
-                "quorum":null,"dialsWithTls":false,"plainSessions":0,"tlsSessions":0,"clientHandshakesFail":true}}""").flags())
-                .contains(Flag.CLIENT_HANDSHAKES_FAIL);
+                "quorum":null,"dialsWithTls":false,"plainSessions":0,"tlsSessions":0,"clientHandshakesFail":true}}""").flags()).contains(Flag.CLIENT_HANDSHAKES_FAIL);
     }
 
     @Test

@@ -113,7 +113,11 @@ class StatusWriterTest {
     void terminatingMemberIsNoSpareVoter() {
         ObservedState healthy = observed(SPEC, Set.of(1, 2, 3), 0);
         var pods = new TreeMap<>(healthy.pods());
-        pods.put(3, new TestPod(pods.lastEntry().getValue()).flag(Flag.TERMINATING, true).build());
+        pods.put(
+                3,
+                new TestPod(pods.lastEntry().getValue())
+                        .flag(Flag.TERMINATING, true)
+                        .build());
 
         assertThat(status(new TestState(healthy).pods(pods).build(), DONE, null).tolerance())
                 .isEqualTo(new ToleranceStatus(0, 0, null));
@@ -123,12 +127,18 @@ class StatusWriterTest {
     void failedHandshakesAreListedAndChangeNoCondition() {
         ObservedState healthy = observed(SPEC, Set.of(1, 2, 3), 0);
         var reports = new TreeMap<>(healthy.reports());
-        reports.put(3, new TestReport(3).flag(MemberReport.Flag.CLIENT_HANDSHAKES_FAIL, true).build());
+        reports.put(
+                3,
+                new TestReport(3)
+                        .flag(MemberReport.Flag.CLIENT_HANDSHAKES_FAIL, true)
+                        .build());
         EnsembleStatus before = status(healthy, DONE, null);
         EnsembleStatus after = status(new TestState(healthy).reports(reports).build(), DONE, before);
 
         assertThat(after.conditions()).isEqualTo(before.conditions());
-        assertThat(ProblemStatuses.begun(before, after)).map(ProblemStatus::code).containsExactly("ClientHandshakesFail");
+        assertThat(ProblemStatuses.begun(before, after))
+                .map(ProblemStatus::code)
+                .containsExactly("ClientHandshakesFail");
         assertThat(status(healthy, DONE, after)).isEqualTo(before);
     }
 

@@ -87,8 +87,8 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
         this.loop = loop;
         this.admission = new PeerAdmission(settings.key(), rollbackDetector, twins);
         this.refusals = new PeerRefusals(counters, log);
-        this.connector =
-                new PeerConnector(network, loop, settings, tls.dialsWithTls(), this::prepareDial, this::isLinked, dialFailures, log);
+        this.connector = new PeerConnector(
+                network, loop, settings, tls.dialsWithTls(), this::prepareDial, this::isLinked, dialFailures, log);
         this.dialers = new PeerDialers(connector, admission::selfId, this::isLinked, settings.timeoutMs());
         this.links = new PeerLinks(settings, dialers, rollbackDetector, twins, diskIsFull, counters, log);
         this.port = new ListeningPort(
@@ -255,7 +255,8 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
                 refusals.onAccepted(channel);
             }
             var frames = new PeerFrames();
-            var shared = new PeerConnection.Shared(settings, admission, refusals, dialFailures, connector, tls, random, loop, links);
+            var shared = new PeerConnection.Shared(
+                    settings, admission, refusals, dialFailures, connector, tls, random, loop, links);
             var connection = new PeerConnection(channel, frames, dial, shared);
             // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()

@@ -88,7 +88,9 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
             return;
         }
         boolean attempted = engine != null;
-        fail((attempted ? "the TLS handshake did not complete" : "it sent nothing") + " within " + timeoutMs + " ms", attempted);
+        fail(
+                (attempted ? "the TLS handshake did not complete" : "it sent nothing") + " within " + timeoutMs + " ms",
+                attempted);
     }
 
     void startHandshake(SSLEngine started) {

@@ -502,8 +502,8 @@ class PeerTransportTest {
         await().untilAsserted(() -> assertThat(peers.get(0).log.lines())
                 .containsExactly("WARN Cannot connect to member 2 at \"[x]:2888\": the host name cannot be resolved"));
         assertThat(peers.get(0).transport.dialFailures())
-                .containsExactly(
-                        new DialFailure(2, DialFailure.Kind.UNRESOLVED, "the host name cannot be resolved (\"[x]:2888\")"));
+                .containsExactly(new DialFailure(
+                        2, DialFailure.Kind.UNRESOLVED, "the host name cannot be resolved (\"[x]:2888\")"));
     }
 
     @Test

@@ -68,7 +68,9 @@ class TlsGateTest {
             release.complete(true);
             assertThat(handshake.get()).isTrue();
             assertThat(context.failedHandshakes()).isOne();
-            assertThat(context.hasFailedWithin(LIMIT.toMillis())).as("a silent connection is no client").isFalse();
+            assertThat(context.hasFailedWithin(LIMIT.toMillis()))
+                    .as("a silent connection is no client")
+                    .isFalse();
         } finally {
             release.complete(true);
             group.shutdownGracefully(0, LIMIT.toSeconds(), TimeUnit.SECONDS).sync();

@@ -382,8 +382,7 @@ public final class ObservedStateMapper {
                             : cause.then(" terminated with exit code " + last.getExitCode() + "; see ")
                                     .thenCommand(logCommand(pod, container)));
         }
-        return Optional.of(
-                Explanation.of(last == null ? reason : reason + ": " + ServerExit.describe(last)));
+        return Optional.of(Explanation.of(last == null ? reason : reason + ": " + ServerExit.describe(last)));
     }
 
     static Optional<PodCondition> condition(Pod pod, String type, String status) {

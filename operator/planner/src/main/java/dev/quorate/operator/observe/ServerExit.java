@@ -46,7 +46,10 @@ final class ServerExit {
     /** Returns what the server or the JVM has written after its last log line. */
     private static String cause(String message) {
         List<String> lines = message.lines()
-                .skip(message.getBytes(StandardCharsets.UTF_8).length >= LOG_TAIL_BYTES && message.contains("\n") ? 1 : 0)
+                .skip(
+                        message.getBytes(StandardCharsets.UTF_8).length >= LOG_TAIL_BYTES && message.contains("\n")
+                                ? 1
+                                : 0)
                 .toList();
         List<String> last = lines.reversed().stream()
                 .takeWhile(line -> !NO_CAUSE.matcher(line).lookingAt())

@@ -290,7 +290,7 @@ public final class Diagnosis {
             return Optional.of(new Problem(
                     Reason.MemberStaysOut,
                     pod.name() + " is excluded from the quorum: " + PodCauses.exclusionCause(exclusion)
- + PeerCauses.describe(observed, pod.id())));
+                            + PeerCauses.describe(observed, pod.id())));
         }
         if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS && !pod.terminating()) {
             return Optional.of(notReady(observed, pod.id(), PodCauses.cutOff(observed, pod)));

@@ -152,7 +152,7 @@ public final class ProblemStatuses {
         Set<List<String>> known = of(before).map(ProblemStatuses::identity).collect(Collectors.toSet());
         return of(after)
                 .filter(problem -> (CODES.contains(problem.code())
- || problem.code().equals(StatusReason.ClientHandshakesFail.name()))
+                                || problem.code().equals(StatusReason.ClientHandshakesFail.name()))
                         && !IN_CONDITIONS.contains(problem.code())
                         && !known.contains(identity(problem)))
                 .toList();

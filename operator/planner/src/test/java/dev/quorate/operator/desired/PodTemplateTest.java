@@ -199,7 +199,9 @@ class PodTemplateTest {
 
     @Test
     void failedLivenessProbeDoesNotWaitForTheSleep() {
-        assertThat(member("").getLifecycle().getPreStop().getSleep().getSeconds()).isEqualTo(15);
-        assertThat(member("").getLivenessProbe().getTerminationGracePeriodSeconds()).isOne();
+        assertThat(member("").getLifecycle().getPreStop().getSleep().getSeconds())
+                .isEqualTo(15);
+        assertThat(member("").getLivenessProbe().getTerminationGracePeriodSeconds())
+                .isOne();
     }
 }

@@ -27,8 +27,10 @@ class ProductionExampleTest {
 
     @Test
     void membersMayShareAZoneButNoNode() {
-        var spec = Serialization.unmarshal(example.split("\n---\n", -1)[0], Ensemble.class).getSpec();
-        var affinity = Objects.requireNonNull(Objects.requireNonNull(spec.podTemplate()).affinity());
+        var spec = Serialization.unmarshal(example.split("\n---\n", -1)[0], Ensemble.class)
+                .getSpec();
+        var affinity = Objects.requireNonNull(
+                Objects.requireNonNull(spec.podTemplate()).affinity());
         assertThat(affinity.getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
                 .extracting(PodAffinityTerm::getTopologyKey)
                 .containsExactly("kubernetes.io/hostname");

@@ -33,7 +33,8 @@ class ServerExitTest {
 
     @Test
     void refusalOfTheJvmIsQuotedWithoutItsOptions() {
-        assertThat(describe(1, "Picked up JAVA_TOOL_OPTIONS: -Dkey=secret\nUnrecognized VM option 'Foo'\nError: Fatal\n"))
+        assertThat(describe(
+                        1, "Picked up JAVA_TOOL_OPTIONS: -Dkey=secret\nUnrecognized VM option 'Foo'\nError: Fatal\n"))
                 .isEqualTo("the container terminated (exit code 1): \"Unrecognized VM option 'Foo' Error: Fatal\"");
     }
 
@@ -43,7 +44,9 @@ class ServerExitTest {
                 .contains(": \"Terminating due to", "raise spec.resources.limits.memory");
         assertThat(describe(12, LOG)).endsWith("(exit code 12); see the container log");
         assertThat(describe(12, "{\"level\":\"INFO\"}\n")).endsWith("(exit code 12); see the container log");
-        assertThat(describe(137, "WARNING: from the start\n")).contains("liveness probe").doesNotContain("WARNING");
+        assertThat(describe(137, "WARNING: from the start\n"))
+                .contains("liveness probe")
+                .doesNotContain("WARNING");
     }
 
     @Test
@@ -53,7 +56,9 @@ class ServerExitTest {
 
     @Test
     void quoteIsOneShortLine() {
-        assertThat(describe(2, "a\u001bb" + "c".repeat(1000))).contains("\"a bc").hasSizeLessThan(700);
+        assertThat(describe(2, "a\u001bb" + "c".repeat(1000)))
+                .contains("\"a bc")
+                .hasSizeLessThan(700);
     }
 
     private static String describe(int code, String message) {

@@ -103,7 +103,11 @@ class NotReadyMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNRESOLVED, check the cluster's DNS, false", "REFUSED, the cause, false", "UNREACHABLE, port 2888, true"})
+    @CsvSource({
+        "UNRESOLVED, check the cluster's DNS, false",
+        "REFUSED, the cause, false",
+        "UNREACHABLE, port 2888, true"
+    })
     void memberWithoutALeaderGivesItsCause(DialFailure.Kind kind, String advice, boolean replacementMayHelp) {
         cluster.reconcile();
         int id = cluster.leader == 3 ? 2 : 3;
@@ -141,14 +145,19 @@ class NotReadyMessagesTest {
                 .flag(ObservedPod.Flag.REPELLED, true)
                 .build()
                 .withTrouble(Explanation.of("cannot be scheduled"));
-        assertThat(Objects.requireNonNull(PodCauses.trouble(cluster.observe(), pending)).text())
+        assertThat(Objects.requireNonNull(PodCauses.trouble(cluster.observe(), pending))
+                        .text())
                 .contains("kubernetes.io/hostname");
     }
 
     private ObservedState failing(int id, DialFailure failure) {
         ObservedState observed = cluster.observe();
         var reports = new TreeMap<>(observed.reports());
-        reports.put(id, new TestReport(observed.report(id).orElseThrow()).failing(failure).build());
+        reports.put(
+                id,
+                new TestReport(observed.report(id).orElseThrow())
+                        .failing(failure)
+                        .build());
         return new TestState(observed).reports(reports).build();
     }
 

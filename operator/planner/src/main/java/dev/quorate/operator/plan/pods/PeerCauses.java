@@ -12,8 +12,8 @@ public final class PeerCauses {
     static Optional<DialFailure> of(ObservedState observed, int id) {
         return observed.report(id).stream()
                 .flatMap(report -> report.vitals().dialFailures().stream())
-                .filter(failure -> observed.report(failure.member()).isPresent()
-                        && !observed.isTerminating(failure.member()))
+                .filter(failure ->
+                        observed.report(failure.member()).isPresent() && !observed.isTerminating(failure.member()))
                 .min(DialFailure.MOST_TELLING_FIRST);
     }
 

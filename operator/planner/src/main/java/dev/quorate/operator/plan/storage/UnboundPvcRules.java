@@ -106,7 +106,9 @@ public final class UnboundPvcRules {
     }
 
     private static boolean isUnbound(ObservedPvc pvc) {
-        return pvc.volume().pendingRequest() != null && !pvc.terminating() && pvc.ownership().owner() != PvcOwner.ANOTHER;
+        return pvc.volume().pendingRequest() != null
+                && !pvc.terminating()
+                && pvc.ownership().owner() != PvcOwner.ANOTHER;
     }
 
     /** Names the member's PVCs that have no volume, each with its StorageClass. Only the PVC's Events say why. */

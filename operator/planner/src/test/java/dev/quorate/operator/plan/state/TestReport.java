@@ -119,7 +119,10 @@ public final class TestReport {
     }
 
     private static Vitals vitals(
-            String clusterId, Set<Flag> flags, @Nullable String exclusion, List<MemberStatus.DialFailure> dialFailures) {
+            String clusterId,
+            Set<Flag> flags,
+            @Nullable String exclusion,
+            List<MemberStatus.DialFailure> dialFailures) {
         return new Vitals(
                 clusterId,
                 flags.contains(Flag.IN_SYNC),
