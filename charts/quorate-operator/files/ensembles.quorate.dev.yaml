@@ -1765,6 +1765,104 @@ spec:
                   \ for example the current time. Removing it restarts no member."
                 maxLength: 64
                 type: "string"
+              restore:
+                description: "Replaces all data with a backup, once. kubectl quorate\
+                  \ restore sets it. The members serve until the backup is verified,\
+                  \ and their PVCs are kept. All sessions expire."
+                properties:
+                  fromBackup:
+                    description: "The backup to restore."
+                    properties:
+                      file:
+                        description: "The backup's file, relative to the source's\
+                          \ folder. It is status.file of an EnsembleBackup."
+                        pattern: "^[^/].*[^/]$"
+                        type: "string"
+                      source:
+                        description: "Where the backup is kept, as in the destination\
+                          \ that it was written to."
+                        properties:
+                          encryptionSecretName:
+                            description: "A Secret whose key backup.key encrypts the\
+                              \ backups. It needs at least 32 characters. Keep a copy\
+                              \ outside the cluster, because no backup can be read\
+                              \ without it."
+                            type: "string"
+                          pvc:
+                            description: "A folder on a PVC, which is lost with its\
+                              \ namespace."
+                            properties:
+                              claimName:
+                                description: "The name of the PVC. The operator neither\
+                                  \ creates nor deletes it."
+                                type: "string"
+                              path:
+                                description: "The folder on the volume. If omitted,\
+                                  \ its root."
+                                pattern: "^/?([-_A-Za-z0-9][-._A-Za-z0-9]*/?)*$"
+                                type: "string"
+                            required:
+                            - "claimName"
+                            type: "object"
+                          s3:
+                            description: "A folder in an S3-compatible bucket."
+                            properties:
+                              bucket:
+                                description: "The name of the bucket."
+                                pattern: "^[A-Za-z0-9][-A-Za-z0-9._]*$"
+                                type: "string"
+                              caSecretName:
+                                description: "A Secret whose key ca.crt holds the\
+                                  \ CA of the S3 server."
+                                type: "string"
+                              credentialsSecretName:
+                                description: "A Secret with the keys AWS_ACCESS_KEY_ID\
+                                  \ and AWS_SECRET_ACCESS_KEY. If omitted, the Job\
+                                  \ uses the AWS SDK's default credential chain, such\
+                                  \ as its ServiceAccount's web identity."
+                                type: "string"
+                              endpoint:
+                                description: "The URL of the S3 server. If omitted,\
+                                  \ Amazon S3."
+                                pattern: "^https?://.+"
+                                type: "string"
+                              pathStyle:
+                                description: "Puts the bucket into the URL's path\
+                                  \ instead of its host name, as most other S3 servers\
+                                  \ need."
+                                type: "boolean"
+                              prefix:
+                                description: "The folder in the bucket. If omitted,\
+                                  \ the top of the bucket."
+                                type: "string"
+                              region:
+                                description: "The region of the bucket."
+                                type: "string"
+                            required:
+                            - "bucket"
+                            type: "object"
+                          serviceAccountName:
+                            description: "The ServiceAccount of the Jobs, for a cloud's\
+                              \ workload identity."
+                            type: "string"
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "the storage of backups must have exactly one of\
+                            \ s3 and pvc"
+                          rule: "has(self.s3) != has(self.pvc)"
+                    required:
+                    - "file"
+                    - "source"
+                    type: "object"
+                  replacesClusterId:
+                    description: "The status.clusterId whose data the backup replaces.\
+                      \ The request is ignored for any other cluster. A restore gives\
+                      \ the ensemble a new cluster id, so the request acts only once."
+                    type: "string"
+                required:
+                - "fromBackup"
+                - "replacesClusterId"
+                type: "object"
               rolloutName:
                 description: "The EnsembleRollout, in the operator's namespace, that\
                   \ chooses the image instead of spec.image. It also decides when\

@@ -180,9 +180,14 @@ public final class CommandTree {
                 spec.remove(argument);
             }
         }
-        for (String name : form.required()) {
-            OptionSpec option = spec.findOption(name);
-            spec.remove(option).addOption(option.toBuilder().required(true).build());
+        for (PositionalParamSpec parameter : List.copyOf(spec.positionalParameters())) {
+            if (List.of(form.optional()).contains(parameter.paramLabel())) {
+                spec.remove(parameter)
+                        .addPositional(parameter.toBuilder()
+                                .arity("0..1")
+                                .required(false)
+                                .build());
+            }
         }
     }
 

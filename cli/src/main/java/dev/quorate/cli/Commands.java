@@ -3,6 +3,7 @@ package dev.quorate.cli;
 import dev.quorate.cli.backup.BackupCommand;
 import dev.quorate.cli.backup.BackupsCommand;
 import dev.quorate.cli.backup.InspectCommand;
+import dev.quorate.cli.backup.PluginRestoreCommand;
 import dev.quorate.cli.backup.PruneCommand;
 import dev.quorate.cli.backup.RestoreCommand;
 import dev.quorate.cli.command.CliCommand;
@@ -94,7 +95,7 @@ final class Commands {
                         new RolloutCommand(),
                         new ReplaceCommand(),
                         new AuthorizeRecoveryCommand()),
-                group("Backups", new BackupCommand(), new RestoreCommand(), new InspectCommand()),
+                group("Backups", new BackupCommand(), new PluginRestoreCommand(), new InspectCommand()),
                 group("Migration", new ExportCommand(), new MigrateStatefulSetCommand()));
     }
 

@@ -161,6 +161,10 @@ class MainTest {
                 .contains(backup + " does not exist");
         assertThat(plugin.fails(ExitCode.USAGE, "restore", "zk", backup, option))
                 .contains("--path");
+        for (String other : List.of(backup, "--path=/app", "--overwrite", "--backup=b", "--key-file=" + backup)) {
+            assertThat(plugin.fails(ExitCode.USAGE, "restore", "zk", "--latest", other, "--yes", option))
+                    .contains("Use either");
+        }
         assertThat(plugin.fails(ExitCode.USAGE, "backup", "zk", backup, "--data-dir=" + folder, option))
                 .contains("--data-dir");
     }

@@ -205,7 +205,12 @@ public record EnsembleSpec(
         @JsonPropertyDescription("Which namespaces may share this ensemble through EnsembleTenants, and their largest "
                 + "limits. If omitted, none may. A change restarts no member.")
         @Nullable
-        TenantsSpec tenants) {
+        TenantsSpec tenants,
+
+        @JsonPropertyDescription("Replaces all data with a backup, once. kubectl quorate restore sets it. The members "
+                + "serve until the backup is verified, and their PVCs are kept. All sessions expire.")
+        @Nullable
+        RestoreSpec restore) {
 
     /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;

@@ -86,7 +86,7 @@ class ProductionChecklistTest {
             String file = get("ensemblebackup/zk-check", "{.status.file}");
             assertThat(s3.bucket().resolve("zk").resolve(file)).isNotEmptyFile();
             assertBackupRestoresBesideTheOriginal(file, s3);
-            assertBackupReplacesTheOriginal(file, s3);
+            assertBackupReplacesTheOriginal();
         }
     }
 
@@ -109,21 +109,14 @@ class ProductionChecklistTest {
         assertThat(runWithPlugin(commands)).contains("/tenants");
     }
 
-    /** The application's login must also work on the restored Ensemble, which has a new CA. */
-    private void assertBackupReplacesTheOriginal(String file, TestS3 s3) throws Exception {
-        String heading = "Restore as a new Ensemble";
+    /** The application's Secret, with its password and the CA, must still work. */
+    private void assertBackupReplacesTheOriginal() throws Exception {
         String czxid = "kubectl logs -n shop job/zk-check | grep -i czxid";
         String before = shell.run(czxid);
-        String bootstrap = withEndpoint(
-                        ManualPage.blocks(BACKUPS, heading, "yaml").getFirst(), s3)
-                .replaceFirst("scheduled/\\S+", file);
-        Files.writeString(
-                folder.resolve("production.yaml"),
-                Files.readString(folder.resolve(MANIFEST)).replaceFirst("(?m)^spec:\n", bootstrap));
-
-        List<String> steps = ManualPage.blocks(BACKUPS, heading, "sh");
-        shell.run(steps.get(1));
-        shell.run(steps.get(2));
+        runWithPlugin(
+                ManualPage.blocks(BACKUPS, "Restore a backup", "sh").getFirst().replace("--latest", "--latest --yes"));
+        assertThat(get("ens/zk", "{.status.members[*].pod}")).isEqualTo("zk-4 zk-5 zk-6");
+        shell.run("kubectl get pvc data-zk-1 data-zk-2 data-zk-3");
         shell.run("kubectl replace --force -f " + CHECK);
         shell.run("kubectl wait -n shop job/zk-check --for=condition=Complete --timeout=5m");
         assertThat(shell.run(czxid)).contains(before);

@@ -15,6 +15,10 @@ public final class KeyOption {
             description = "The file with the encryption key: one line of at least 32 random characters.")
     private @Nullable Path file;
 
+    boolean isGiven() {
+        return file != null;
+    }
+
     /** Returns null if the option is not set. */
     public @Nullable BackupKey read() {
         return file == null ? null : BackupKey.read(NAME, file);

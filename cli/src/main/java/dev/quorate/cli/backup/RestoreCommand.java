@@ -11,7 +11,6 @@ import dev.quorate.cli.backup.store.S3Options;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
-import dev.quorate.cli.command.InPlugin;
 import dev.quorate.cli.command.OpenDataOption;
 import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.connect.KnownTenants;
@@ -47,24 +46,8 @@ import picocli.CommandLine.Parameters;
     "quorate restore s3://backups/zk/zk.qbk --data-dir /var/lib/quorate",
     "quorate restore before.qbk --path /app --server zk1:2181"
 })
-@InPlugin(
-        description = "Copy a subtree of a backup into the Ensemble.",
-        without = {
-            "--config",
-            "--data-dir",
-            "--data-log-dir",
-            "--member",
-            "--id",
-            "--cluster-id",
-            "--member-memory",
-            "--level",
-            "--after-zxid",
-            "--if-absent"
-        },
-        required = "--path",
-        examples = "kubectl quorate restore zk before.qbk --path /app")
 @Connects(Connects.Port.CLIENT)
-public final class RestoreCommand extends JobCommand {
+public class RestoreCommand extends JobCommand {
     @Parameters(paramLabel = "BACKUP", description = "A path or s3://BUCKET/KEY.")
     private String source = "";
 
@@ -96,7 +79,7 @@ public final class RestoreCommand extends JobCommand {
     private OpenDataOption openData = new OpenDataOption();
 
     @Mixin
-    private ConfirmOption confirm = new ConfirmOption();
+    ConfirmOption confirm = new ConfirmOption();
 
     @Mixin
     private KeyOption keyOption = new KeyOption();
@@ -126,6 +109,14 @@ public final class RestoreCommand extends JobCommand {
                     + " --path, which copies a subtree into a live ensemble");
         }
         return path == null ? restoreMember() : restoreSubtree(checked(path), checked(to == null ? path : to));
+    }
+
+    final boolean namesSubtree() {
+        return !source.isEmpty() && path != null;
+    }
+
+    final boolean hasSubtreeArguments() {
+        return !source.isEmpty() || path != null || to != null || overwrite || keyOption.isGiven();
     }
 
     private Result restoreMember() throws IOException {

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 
 /**
  * Declares how a command differs in {@code kubectl quorate}: its description, its examples, and the arguments that are
- * removed or required so that it works only on the named Ensemble.
+ * removed or optional so that it works only on the named Ensemble.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
@@ -18,8 +18,8 @@ public @interface InPlugin {
     /** The names of the options, and the labels of the parameters, that the plugin does not have. */
     String[] without();
 
-    /** The options that become required. */
-    String[] required() default {};
+    /** The labels of the parameters that become optional. */
+    String[] optional() default {};
 
     String[] examples();
 }

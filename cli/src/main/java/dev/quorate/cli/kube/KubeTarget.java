@@ -127,6 +127,13 @@ public final class KubeTarget implements Target {
         return untyped().patch(PatchContext.of(PatchType.JSON_MERGE), json);
     }
 
+    /** Replaces one field of the spec as a whole, which a merge patch would mix with its present value. */
+    GenericKubernetesResource setSpecField(String field, Record value) {
+        var change = Map.of("op", "add", "path", "/spec/" + field, "value", value);
+        String json = client().getKubernetesSerialization().asJson(List.of(change));
+        return untyped().patch(PatchContext.of(PatchType.JSON), json);
+    }
+
     private Resource<GenericKubernetesResource> untyped() {
         return client().genericKubernetesResources(ResourceDefinitionContext.fromResourceType(Ensemble.class))
                 .withName(name());

@@ -153,6 +153,23 @@ class LifeCycleFailpointTest {
         assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
 
+    /** No spec names the image, so the new members can have it only from the old PVCs. */
+    @Test
+    void restoreKeepsTheImageAndTheOldPvcsWhenEachOperatorDiesAfterOneChange() throws Exception {
+        var storage = StorageSpec.of(null, null, StorageSpec.ClaimPolicy.Delete);
+        cluster.change(ensemble -> ensemble.setSpec(EnsembleSpec.of(3, "", storage)));
+        cluster.finish(cluster::isSettled);
+        assertThat(scenarios.pvcs())
+                .noneMatch(pvc -> pvc.getMetadata().getOwnerReferences().isEmpty());
+
+        scenarios.restore((what, isDone) ->
+                FaultyOperators.crashingAfterEachChange(cluster.url(), cluster.members()::state, isDone));
+
+        assertThat(cluster.pods())
+                .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
+                .containsExactly("model:0", "model:0", "model:0");
+    }
+
     /** The killed operator cannot know whether its command took effect. */
     @Test
     void nextOperatorFinishesAnUnansweredRecovery() {

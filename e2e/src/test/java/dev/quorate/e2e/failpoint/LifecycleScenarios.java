@@ -3,11 +3,16 @@ package dev.quorate.e2e.failpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.crds.BackupSource;
+import dev.quorate.crds.BackupStorage;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleSpecBuilder;
+import dev.quorate.crds.PvcStorage;
 import dev.quorate.crds.RecoverySpec;
+import dev.quorate.crds.RestoreSpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
@@ -53,7 +58,33 @@ record LifecycleScenarios(ModelCluster cluster) {
         List<Integer> lost = loseQuorum();
         authorizeRecovery(lost);
         operators.driveUntil("recovered from a lost quorum", () -> isSettledWithout(lost));
+        restore(operators);
         assertThat(cluster.kubelet().bootstraps()).hasSize(1);
+    }
+
+    /** Restores a backup in place, and checks that the old members' PVCs are kept. */
+    void restore(Driver operators) throws Exception {
+        List<Integer> old = List.copyOf(cluster.members().voters());
+        var backup = new BackupSource(
+                new BackupStorage(null, new PvcStorage("backups", null), null, null), ModelKubelet.BACKUP);
+        cluster.change(ensemble -> ensemble.setSpec(ensemble.getSpec().toBuilder()
+                .restore(new RestoreSpec(
+                        backup, Labels.annotation(ensemble, Labels.FOUNDED).orElseThrow()))
+                .build()));
+        operators.driveUntil("restored", () -> isSettledWithout(old));
+
+        assertThat(cluster.members().voters()).hasSameSizeAs(old);
+        assertThat(cluster.kubelet().overlaps()).isEmpty();
+        assertThat(pvcs())
+                .noneMatch(Labels::isStaged)
+                .filteredOn(pvc -> Labels.memberId(pvc, id -> "data-zk-" + id)
+                        .filter(old::contains)
+                        .isPresent())
+                .hasSameSizeAs(old)
+                .allSatisfy(pvc -> {
+                    assertThat(Labels.annotation(pvc, Labels.REMOVED)).contains(Labels.KEPT);
+                    assertThat(pvc.getMetadata().getOwnerReferences()).isEmpty();
+                });
     }
 
     private void spec(Ensemble like) {

@@ -40,6 +40,9 @@ import java.util.stream.Collectors;
 final class ModelKubelet implements AutoCloseable {
     static final int MEMBERS = 3;
 
+    /** The only backup that can be restored. */
+    static final String BACKUP = "model.qbk";
+
     private static final System.Logger LOG = System.getLogger(ModelKubelet.class.getName());
     private static final int PERIOD_MS = 60;
     private static final int ADDRESSES_PER_NETWORK = 250;
@@ -78,6 +81,8 @@ final class ModelKubelet implements AutoCloseable {
 
     private final Map<String, String> ipByPodName = new HashMap<>();
     private final Set<String> pvcUidsWithData = ConcurrentHashMap.newKeySet();
+    private final Set<String> restoredPvcUids = ConcurrentHashMap.newKeySet();
+    private final List<String> overlaps = new CopyOnWriteArrayList<>();
     private final List<String> bootstraps = new CopyOnWriteArrayList<>();
     private final Map<String, Long> polledAtNsByPvc = new ConcurrentHashMap<>();
     private volatile boolean reportsExits;
@@ -126,6 +131,11 @@ final class ModelKubelet implements AutoCloseable {
         return List.copyOf(bootstraps);
     }
 
+    /** One entry for each start of a member while one of another cluster of its ensemble ran. */
+    List<String> overlaps() {
+        return List.copyOf(overlaps);
+    }
+
     /** How long the least recently polled member has not been asked for its status. */
     Duration longestUnpolled() {
         return Duration.ofNanos(System.nanoTime() - Collections.min(polledAtNsByPvc.values()));
@@ -172,6 +182,7 @@ final class ModelKubelet implements AutoCloseable {
                 .filter(uid -> !living.contains(uid))
                 .forEach(this::stop);
         pvcs.getStore().list().forEach(pvc -> attempt(() -> provision(pvc)));
+        pvcs.getStore().list().forEach(pvc -> attempt(() -> restore(pvc)));
         all.forEach(pod -> attempt(() -> run(pod)));
     }
 
@@ -196,6 +207,20 @@ final class ModelKubelet implements AutoCloseable {
                             .withCapacity(wanted)
                             .endStatus()
                             .build());
+        }
+    }
+
+    /** Stands in for the Job of {@code spec.restore}, and for the reconciler that records its success. */
+    private void restore(PersistentVolumeClaim pvc) {
+        if (Labels.isStaged(pvc) && Labels.annotation(pvc, Labels.RESTORE).isPresent()) {
+            restoredPvcUids.add(pvc.getMetadata().getUid());
+            client.resource(new PersistentVolumeClaimBuilder(pvc)
+                            .editMetadata()
+                            .removeFromAnnotations(Labels.RESTORE)
+                            .addToAnnotations(Labels.RESTORED_FROM, BACKUP)
+                            .endMetadata()
+                            .build())
+                    .update();
         }
     }
 
@@ -245,6 +270,14 @@ final class ModelKubelet implements AutoCloseable {
 
     private Running start(Pod pod) {
         var identity = Identity.of(pod);
+        if (restoredPvcUids.remove(identity.pvcUid)) {
+            members(identity.ensemble).restore(identity.id);
+        }
+        running.values().stream()
+                .map(Running::identity)
+                .filter(other ->
+                        other.ensemble.equals(identity.ensemble) && !other.clusterId.equals(identity.clusterId))
+                .forEach(other -> overlaps.add(identity + " beside " + other));
         String ip = ipByPodName.computeIfAbsent(pod.getMetadata().getName(), _ -> address(ipByPodName.size()));
         return new Running(identity, new StandInMember(ip, (path, body) -> answer(identity, path, body)));
     }

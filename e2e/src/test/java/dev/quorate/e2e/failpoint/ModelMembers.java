@@ -58,6 +58,15 @@ final class ModelMembers {
         version = 1;
     }
 
+    /** Replaces the configuration with that of a backup that was restored for this member. */
+    synchronized void restore(int id) {
+        voters.clear();
+        observers.clear();
+        voters.add(id);
+        highestId = id;
+        version++;
+    }
+
     synchronized Set<Integer> voters() {
         return Set.copyOf(voters);
     }

@@ -115,6 +115,9 @@ public final class Actuator {
             case Step.Adopt adopt -> new OwnerPatches(api).adopt(adopt, names, owner);
             case Step.UpdateMetadata update -> new MetadataPatches(client).update(update, names);
             case Step.StopMembers stop -> members.stopAll(stop, names);
+            case Step.SwitchCluster change -> new RestoreSteps(api).switchCluster(change, names, owner);
+            case Step.RecordEpoch record ->
+                api.annotateEnsemble(Labels.EPOCH, Long.toString(record.epoch()), names, owner);
             case Step.LabelPods label -> label(label, names);
             case Step.AddLearners add -> members.addLearners(add, names, owner);
             case Step.ChangeMembers change -> members.changeMembers(change, names);
@@ -144,6 +147,8 @@ public final class Actuator {
         return step instanceof Step.ChangeMembers
                 || step instanceof Step.RecoverQuorum
                 || step instanceof Step.StopMembers
+                || step instanceof Step.SwitchCluster
+                || step instanceof Step.RecordEpoch
                 || step instanceof Step.DeleteRemovedPod
                 || step instanceof Step.MarkPvcsRemoved
                 || step instanceof Step.DeletePvc
@@ -373,6 +378,7 @@ public final class Actuator {
                         .inNamespace(names.namespace())
                         .withName(step.name())
                         .get();
+            case "PersistentVolumeClaim" -> new RestoreSteps(api).discardable(step.name(), names);
             default -> throw new IllegalStateException("No rule deletes a " + step.kind());
         };
         if (live == null || !live.getMetadata().getUid().equals(step.uid())) {
@@ -421,7 +427,7 @@ public final class Actuator {
      */
     private boolean markBootstrapped(Step.MarkBootstrapped step, ResourceNames names, Owner owner) {
         if (step.ensemble()) {
-            annotate(Labels.FOUNDED, step.clusterId(), names, owner);
+            api.annotateEnsemble(Labels.FOUNDED, step.clusterId(), names, owner);
         }
         String bootstrappedPatch = api.annotationPatch(Labels.FOUNDED, "true").toString();
         client
@@ -437,17 +443,6 @@ public final class Actuator {
         for (String pvc : step.pvcs()) {
             api.patchPvc(names, pvc, api.annotationPatch(Labels.FOUNDED, step.clusterId()));
         }
-        return true;
-    }
-
-    /** Annotates the Ensemble, unless another one has taken its name. */
-    private boolean annotate(String key, String value, ResourceNames names, Owner owner) {
-        ObjectNode patch = api.annotationPatch(key, value);
-        ApiCalls.metadata(patch).put("uid", owner.uid());
-        client.resources(Ensemble.class)
-                .inNamespace(names.namespace())
-                .withName(names.ensemble())
-                .patch(ApiCalls.merge(FIELD_MANAGER), patch.toString());
         return true;
     }
 

@@ -113,6 +113,17 @@ final class ApiCalls {
                 .patch(merge(Actuator.FIELD_MANAGER), patch.toString()));
     }
 
+    /** Annotates the Ensemble, unless another one has taken its name. */
+    boolean annotateEnsemble(String key, String value, ResourceNames names, Owner owner) {
+        ObjectNode patch = annotationPatch(key, value);
+        metadata(patch).put("uid", owner.uid());
+        client.resources(Ensemble.class)
+                .inNamespace(names.namespace())
+                .withName(names.ensemble())
+                .patch(merge(Actuator.FIELD_MANAGER), patch.toString());
+        return true;
+    }
+
     /** Runs a patch, and returns empty if the object does not exist. */
     static <T> Optional<T> ignoreNotFound(Supplier<@Nullable T> patch) {
         try {

@@ -31,7 +31,7 @@ public final class RemovedPvcLabels {
     /** Sets or removes the label wherever it differs from the annotation. */
     public void write(List<PersistentVolumeClaim> pvcs, ResourceNames names) {
         for (PersistentVolumeClaim pvc : pvcs) {
-            String mark = ApiCalls.annotation(pvc, Labels.REMOVED);
+            String mark = Labels.isStaged(pvc) ? null : ApiCalls.annotation(pvc, Labels.REMOVED);
             String label = mark == null || mark.equals(Labels.TO_DELETE) ? mark : Labels.KEPT;
             if (!Objects.equals(label, pvc.getMetadata().getLabels().get(Labels.REMOVED))) {
                 write(pvc, label, names);

@@ -115,7 +115,9 @@ class ViewCheckTest {
         })) {
             for (Step step : List.of(
                     new Step.RecoverQuorum(leader, List.of(1, 3)),
-                    new Step.StopMembers(uids),
+                    new Step.StopMembers(uids, "why"),
+                    new Step.SwitchCluster("new", "data-zk-4", "1", null, null, List.of()),
+                    new Step.RecordEpoch(1),
                     new Step.EvictMember(1, "zk-1", "u", next),
                     new Step.RestartBroken(1, "zk-1", "u", false, next),
                     new Step.RestartUnready(1, "zk-1", "u", next, List.of()),

@@ -60,7 +60,7 @@ public final class AccessCheck {
         }
         var pass = new Pass(observed.names());
         ObjectNode spec = JSON.valueToTree(written);
-        spec.remove(List.of("backup", "bootstrap"));
+        spec.remove(List.of("backup", "bootstrap", "restore"));
         var messages = new ArrayList<>(pass.refusals("spec", "", spec));
         List<String> derived = pass.derivedNames();
         messages.addAll(derived);

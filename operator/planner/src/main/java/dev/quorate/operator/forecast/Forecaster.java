@@ -80,7 +80,7 @@ public final class Forecaster {
             }
             if (stored.getStatus() == null || stored.getStatus().leader() == null) {
                 notChecked.add(
-                        "The tree's size, the members' release and the next member id, which only a leader reports");
+                        "The tree's size, the members' release, which of them vote and the next member id, which only a leader reports");
             }
         }
         changed.forEach(field -> unknown(field).ifPresent(notChecked::add));

@@ -10,6 +10,7 @@ import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -19,6 +20,7 @@ import dev.quorate.operator.plan.step.Effect;
 import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.storage.RestoreStaging;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.ArrayList;
@@ -218,7 +220,9 @@ final class Rehearsal {
             case UpgradePending -> cluster.now = cluster.now.plusSeconds(cluster.spec.levelSettleSeconds());
             case SwitchingTls -> cluster.annotations.put(TlsAnnotations.DISCONNECT_CLIENTS, "true");
             case Restoring ->
-                observed.memberPvcs().forEach(pvc -> cluster.objects.annotatePvc(pvc.name(), Labels.RESTORE, null));
+                observed.pvcs().values().stream()
+                        .filter(pvc -> pvc.recorded().restore() != null)
+                        .forEach(this::fill);
             case VolumesGrowing -> {
                 if (!refusals.isEmpty()) {
                     return false;
@@ -230,6 +234,14 @@ final class Rehearsal {
             }
         }
         return holds.add(Obstacle.of(problem));
+    }
+
+    /** Stands in for the restore Job. */
+    private void fill(ObservedPvc pvc) {
+        cluster.objects.annotatePvc(pvc.name(), Labels.RESTORE, null);
+        RestoreStaging.request(observed)
+                .ifPresent(request -> cluster.objects.annotatePvc(
+                        pvc.name(), Labels.RESTORED_FROM, request.backup().file()));
     }
 
     private void conclude(Problem problem) {

@@ -275,7 +275,10 @@ final class SimulatedCluster {
             case Step.ChangeSettings change ->
                 change.members().forEach(to -> members.settings.put(to.id(), change.settings()));
             case Step.ApplyObjects apply -> apply.objects().forEach(objects::put);
+            case Step.CreateObject(PersistentVolumeClaim pvc) -> objects.bind(pvc);
             case Step.CreateObject create -> objects.put(create.object());
+            case Step.SwitchCluster change -> switchCluster(change);
+            case Step.RecordEpoch record -> annotations.put(Labels.EPOCH, Long.toString(record.epoch()));
             case Step.LowerBudget lower -> objects.put(lower.budget());
             case Step.WriteSecret write -> objects.put(write.secret());
             case Step.DeleteObject delete -> objects.remove(delete.kind(), delete.name());
@@ -305,6 +308,15 @@ final class SimulatedCluster {
             case Step.Wait _ -> {}
             case Step.Done _ -> {}
         }
+    }
+
+    private void switchCluster(Step.SwitchCluster change) {
+        mark(change.oldPvcs(), Labels.REMOVED, Labels.KEPT);
+        change.oldPvcs().forEach(pvc -> objects.setOwner(PVC, pvc, null));
+        mark(Stream.of(change.pvc(), change.logPvc()).filter(Objects::nonNull).toList(), Labels.REMOVED, null);
+        objects.annotatePvc(change.pvc(), Labels.IMAGE, change.image());
+        annotations.put(Labels.FOUNDED, change.clusterId());
+        members.startOver();
     }
 
     private void start(Step.StartMembers.Start start) {

@@ -130,6 +130,11 @@ final class SimulatedMembers {
         voters.add(recovery.member().id());
     }
 
+    /** Forgets the configuration, so that the next poll begins with the initial members of another cluster. */
+    void startOver() {
+        Stream.of(voters, observers, down).forEach(Set::clear);
+    }
+
     /** The real leader chooses its successor. */
     void handOver() {
         leader = voters.stream()

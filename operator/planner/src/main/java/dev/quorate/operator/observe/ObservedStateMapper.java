@@ -77,6 +77,7 @@ public final class ObservedStateMapper {
         Set<ObservedPvc.Flag> flags = Flags.where(ObservedPvc.Flag.class, flag -> switch (flag) {
             case REMOVED -> annotation(pvc, Labels.REMOVED) != null;
             case TO_DELETE -> Labels.TO_DELETE.equals(annotation(pvc, Labels.REMOVED));
+            case STAGED -> Labels.isStaged(pvc);
             case TERMINATING -> pvc.isMarkedForDeletion();
             case SEPARATE_LOG -> annotation(pvc, Labels.SEPARATE_LOG) != null;
             case FULL_MEMORY_REQUEST -> annotation(pvc, Labels.FULL_MEMORY_REQUEST) != null;

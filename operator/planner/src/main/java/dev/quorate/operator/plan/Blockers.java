@@ -108,7 +108,7 @@ final class Blockers {
                                 + "backup with their labels and annotations; this message then gives the next step. "
                                 + (observed.spec().backupToRestore().isPresent()
                                         ? ""
-                                        : "To restore a backup file instead, set spec.bootstrap.fromBackup. ")
+                                        : "To restore a backup file instead, run kubectl quorate restore. ")
                                 + "Or authorize the operator to " + newStart(observed) + ": ")
                         .thenCommand(
                                 observed.names().annotateCommand("quorate.dev/found-again=<a word not used before>")));

@@ -35,6 +35,7 @@ import dev.quorate.operator.plan.step.MemberContacts;
 import dev.quorate.operator.plan.storage.BootstrapRules;
 import dev.quorate.operator.plan.storage.LogVolumeRules;
 import dev.quorate.operator.plan.storage.RestoreRules;
+import dev.quorate.operator.plan.storage.RestoreStaging;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import dev.quorate.operator.plan.tls.TlsProgress;
 import java.util.ArrayList;
@@ -60,9 +61,11 @@ public final class Diagnosis {
 
     /** Returns the fields that do not have their intended effect. They are no fault, and nothing waits for them. */
     public static List<Problem> advice(ObservedState observed) {
-        return Stream.concat(
-                        desired(observed).flatMap(desired -> PlacementAdvice.of(observed, desired)).stream(),
-                        VolumeRules.oversized(observed).stream())
+        return Stream.of(
+                        RestoreStaging.ignored(observed),
+                        desired(observed).flatMap(desired -> PlacementAdvice.of(observed, desired)),
+                        VolumeRules.oversized(observed))
+                .flatMap(Optional::stream)
                 .toList();
     }
 
@@ -75,13 +78,20 @@ public final class Diagnosis {
 
     /** Returns the problem for which the operator waits. It does not wait for a member that it is replacing. */
     static Optional<Problem> awaited(ObservedState observed) {
-        return problems(observed, false).stream().findFirst();
+        return InPlaceRestore.preparing(observed)
+                .filter(problem -> problem.reason() == Reason.Restoring)
+                .or(() -> problems(observed, false).stream().findFirst());
     }
 
     private static List<Problem> problems(ObservedState requested, boolean withReplacedMembers) {
+        Optional<Problem> switching = InPlaceRestore.switching(requested);
+        if (switching.isPresent()) {
+            return List.of(switching.get());
+        }
         ObservedState observed = Planner.applicable(requested);
         var problems = new ArrayList<Problem>();
         Planner.blockingProblem(observed).ifPresent(problems::add);
+        InPlaceRestore.preparing(requested).ifPresent(problems::add);
         MetadataRules.problem(observed).ifPresent(problems::add);
         if (RestoreRules.unfinished(observed).isPresent()) {
             return problems; // no member is expected to run yet

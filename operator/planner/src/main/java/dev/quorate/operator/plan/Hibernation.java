@@ -25,7 +25,9 @@ final class Hibernation {
         observed.pods().values().stream()
                 .filter(pod -> pod.ours() && !pod.terminating())
                 .forEach(pod -> pods.put(pod.name(), pod.uid()));
-        return isRequested(observed) && !pods.isEmpty() ? Optional.of(new Step.StopMembers(pods)) : Optional.empty();
+        return isRequested(observed) && !pods.isEmpty()
+                ? Optional.of(new Step.StopMembers(pods, "spec.hibernated is true"))
+                : Optional.empty();
     }
 
     static Problem problem(ObservedState observed) {

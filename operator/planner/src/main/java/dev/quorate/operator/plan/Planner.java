@@ -41,6 +41,7 @@ import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.storage.BootstrapRules;
 import dev.quorate.operator.plan.storage.LogVolumeRules;
 import dev.quorate.operator.plan.storage.RestoreRules;
+import dev.quorate.operator.plan.storage.RestoreStaging;
 import dev.quorate.operator.plan.storage.UnboundPvcRules;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import dev.quorate.operator.plan.tls.CertificateSource;
@@ -77,6 +78,14 @@ public final class Planner {
             podRule(RuleName.REMOVE_BEREFT_POD, MemberRules::removePodWithLostPvc),
             podRule(RuleName.REMOVE_RESTORED_POD, RestoredPods::remove, DISPENSABLE),
             podRule(RuleName.NOTE_NAMESPACE, ifPvcsAgree(CopyRules::recordNamespace), DISPENSABLE));
+
+    /**
+     * Also runs before the blockers, because a restore needs neither a quorum nor any PVC. These rules see the user's
+     * spec, with which the restored member starts.
+     */
+    private static final List<Rule<ObservedState>> RESTORE = List.of(
+            podRule(RuleName.NOTE_EPOCH, ifPvcsAgree(RestoreStaging::recordEpoch), DISPENSABLE),
+            podRule(RuleName.RESTORE, ifPvcsAgree(InPlaceRestore::next), DISPENSABLE));
 
     /**
      * Also runs before the blockers, because certificates expire whatever else is wrong. These rules disrupt no member,
@@ -241,6 +250,7 @@ public final class Planner {
     public static Decision plan(ObservedState requested, Set<RuleName> refused) {
         ObservedState observed = applicable(requested);
         return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), observed)
+                .or(() -> planRestore(requested, refused))
                 .or(() -> planHibernation(observed, refused))
                 .or(() -> planCertificates(requested, refused))
                 .or(() -> planWithLastValidSpec(observed, refused))
@@ -261,6 +271,14 @@ public final class Planner {
                 .filter(step -> Blockers.pvcsDisagree(observed).isEmpty());
     }
 
+    /** While the old members make way for a restored one, only the certificates are kept current. */
+    private static Optional<Decision> planRestore(ObservedState requested, Set<RuleName> refused) {
+        return firstDecision(RESTORE.stream().filter(rule -> !refused.contains(rule.name())), requested)
+                .or(() -> InPlaceRestore.switching(requested)
+                        .map(problem -> planCertificates(requested, refused)
+                                .orElse(new Decision(RuleName.RESTORE, new Step.Wait(problem)))));
+    }
+
     /** The observed state has a time only if the identity is known. */
     private static Optional<Decision> planCertificates(ObservedState requested, Set<RuleName> refused) {
         return IdentityResolver.of(requested).isEmpty() || requested.refusals().certificateSource()
@@ -279,7 +297,7 @@ public final class Planner {
 
     /** Whether all other rules continue when the named rule's step is refused. */
     public static boolean isDispensable(RuleName name) {
-        return Stream.of(POD_ADMISSION, CERTIFICATES, RULES)
+        return Stream.of(POD_ADMISSION, RESTORE, CERTIFICATES, RULES)
                 .flatMap(List::stream)
                 .anyMatch(rule -> rule.name().equals(name) && rule.is(DISPENSABLE));
     }

@@ -27,7 +27,6 @@ public enum StatusReason {
     PruneFailed,
     ScheduleRefused,
     Restored,
-    RestoreIgnored,
     Founded,
     Founding
 }

@@ -4,6 +4,7 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.access.AccessPolicy;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -115,6 +116,7 @@ final class ClusterModel {
     final ModelCredentials keys = new ModelCredentials(this);
     private final ModelObserver observer = new ModelObserver(this);
     final ModelBalance balance = new ModelBalance(this);
+    final ModelRestore restore = new ModelRestore(this);
     int leader;
 
     @Nullable
@@ -348,6 +350,17 @@ final class ClusterModel {
             configVersion = 1;
         }
         check(bootstraps.size() <= 1, "Bootstrapped twice: " + bootstraps);
+    }
+
+    /** Replaces the configuration with that of a restored cluster. */
+    void continueAs(ClusterIdentity restored) {
+        Stream.of(bootstraps, voters, observers, unadvertised).forEach(Collection::clear);
+        bootstraps.add(restored.clusterId());
+        voters.addAll(restored.initialMembers());
+        unadvertised.addAll(voters);
+        highestId = voters.last();
+        configVersion++;
+        leader = 0;
     }
 
     boolean runs(int id) {

@@ -83,7 +83,12 @@ class ForecastPropertyTest {
                 made.add(SpecChange.random(random));
                 next = made.getLast().applyTo(next);
             }
-            // No member can tell the size of a hibernated tree, and a forecast says so.
+            // No member can tell the size of a hibernated tree, or its voters, and a forecast says so.
+            if (cluster.pods.isEmpty()
+                    && cluster.members().size() == cluster.spec.replicas()
+                    && cluster.voters.size() != cluster.spec.voters()) {
+                return;
+            }
             cluster.treePercent = cluster.pods.isEmpty() ? 0 : random.nextInt(60);
             if (cluster.voters.size() >= 3 && cluster.quorumRuns() && random.nextInt(5) == 0) {
                 cluster.cutOff.add(cluster.voters.last());

@@ -101,6 +101,10 @@ final class ModelActuator {
                 cluster.tls.write(Credentials.withAlternates(offer.secret(), cluster::uid));
             case Step.WriteSecret write -> cluster.tls.write(write.secret());
             case Step.RequestBackup request -> put(request.backup());
+            case Step.CreateObject(PersistentVolumeClaim pvc) ->
+                add(pvc, Objects.requireNonNull(ClusterIdentity.of(pvc)));
+            case Step.SwitchCluster change -> cluster.restore.switchCluster(change);
+            case Step.RecordEpoch record -> cluster.annotations.put(Labels.EPOCH, Long.toString(record.epoch()));
             case Step.CreateObject create -> put(create.object());
             case Step.StartMembers start -> {
                 if (sameEnsemble) {
@@ -126,6 +130,13 @@ final class ModelActuator {
             }
             case Step.UpdateMetadata update -> update.changes().forEach(this::patch);
             case Step.StopMembers stop -> {
+                if (stop.why().contains("backup")) {
+                    ClusterModel.check(cluster.restore.hasVerifiedBackup(), "Members stop for an unverified backup");
+                    List.copyOf(cluster.pods.entrySet()).stream()
+                            .filter(pod -> stop.uidsByPod().containsValue(pod.getValue().uid))
+                            .forEach(pod -> cluster.deletePod(pod.getKey()));
+                    return;
+                }
                 if (sameEnsemble && Boolean.TRUE.equals(cluster.spec.hibernated())) {
                     List.copyOf(cluster.pods.keySet()).forEach(cluster::deletePod);
                     return;
@@ -341,6 +352,7 @@ final class ModelActuator {
         ModelPvc pvc = cluster.findPvc(name);
         if (pvc != null) {
             pvc.toDelete = toDelete;
+            pvc.staged = false;
             pvc.removed = removed;
         }
     }
@@ -383,6 +395,8 @@ final class ModelActuator {
             pvc.separateLog = wanted.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
             pvc.fullMemoryRequest = wanted.getMetadata().getAnnotations().containsKey(Labels.FULL_MEMORY_REQUEST);
             pvc.restore = wanted.getMetadata().getAnnotations().get(Labels.RESTORE);
+            pvc.staged = Labels.isStaged(wanted);
+            pvc.removed = pvc.staged;
             pvc.restoredFrom = wanted.getMetadata().getAnnotations().get(Labels.RESTORED_FROM);
             pvc.bootstrapMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);
             return pvc;
@@ -475,6 +489,8 @@ final class ModelActuator {
             cluster.pods
                     .values()
                     .removeIf(member -> member.uid.equals(step.uid()) && (member.terminal || !member.started));
+        } else if (step.kind().equals("PersistentVolumeClaim")) {
+            cluster.restore.discard(step);
         } else {
             cluster.objects.remove(step.kind() + "/" + step.name());
         }

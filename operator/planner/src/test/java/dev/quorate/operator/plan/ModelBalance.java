@@ -52,6 +52,10 @@ final class ModelBalance {
         return epoch;
     }
 
+    void skipTo(long later) {
+        epoch = later;
+    }
+
     long epochMs() {
         epoch();
         return cluster.nowMs - epochSinceMs;

@@ -84,6 +84,7 @@ final class ModelObserver {
         Set<ObservedPvc.Flag> flags = Flags.where(ObservedPvc.Flag.class, flag -> switch (flag) {
             case REMOVED -> pvc.removed;
             case TO_DELETE -> pvc.toDelete;
+            case STAGED -> pvc.staged;
             case TERMINATING -> pvc.terminating;
             case SEPARATE_LOG -> pvc.separateLog;
             case FULL_MEMORY_REQUEST -> pvc.fullMemoryRequest;

@@ -28,6 +28,7 @@ final class ModelPvc {
 
     boolean removed;
     boolean toDelete;
+    boolean staged;
     boolean terminating;
 
     @Nullable

@@ -74,6 +74,7 @@ record SpecChange(String pointer, String yaml, Effect effect) {
             resources/limits/memory                  | RollingRestart | 2Gi
             resources/requests/cpu                   | None           | 100m
             restartedAt                              | RollingRestart | now
+            restore                                  | Stop           | {fromBackup: {file: a.qbk, source: {pvc: {claimName: b}}}, replacesClusterId: cr}
             rolloutName                              | RollingRestart | next
             services/advertiseMembers                | Live           | true
             services/client                          | Live           | {type: NodePort}
@@ -94,10 +95,10 @@ record SpecChange(String pointer, String yaml, Effect effect) {
             .map(cells -> new SpecChange(cells[0], cells[2], Effect.valueOf(cells[1])))
             .toList();
 
-    /** Takes fewer from the Pod template, whose fields all act alike. The cluster model has no rollouts. */
+    /** Takes fewer from the Pod template, whose fields all act alike. The cluster model has no rollouts, and starts no Job by itself. */
     static SpecChange random(SplittableRandom random) {
         SpecChange change = ALL.get(random.nextInt(ALL.size()));
-        return change.pointer.equals("rolloutName")
+        return change.pointer.matches("rolloutName|restore")
                         || (change.pointer.startsWith("podTemplate") && random.nextInt(8) > 0)
                 ? random(random)
                 : change;

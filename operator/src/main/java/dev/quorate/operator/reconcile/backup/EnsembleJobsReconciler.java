@@ -8,10 +8,12 @@ import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.desired.backup.BackupJobs;
+import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.reconcile.BackupHealth;
 import dev.quorate.operator.reconcile.Caches;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
@@ -55,7 +57,7 @@ import org.jspecify.annotations.Nullable;
         fieldManager = Actuator.FIELD_MANAGER)
 public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
     private static final Duration RESTORE_POLL = Duration.ofSeconds(2);
-    private static final Duration PROVENANCE_POLL = Duration.ofSeconds(10);
+    private static final Duration SLOW_POLL = Duration.ofSeconds(10);
     private static final Duration REFUSAL_RETRY = Duration.ofMinutes(1);
 
     private final KubernetesClient client;
@@ -128,24 +130,36 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
         var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid(), CommonMetadata.of(ensemble.getSpec()));
         var jobs = new BackupJobs(names, ensemble.getSpec(), toolsImage);
         reportAge(ensemble, names, context);
+        long epoch = RestoreRequest.recordedEpoch(ensemble.getMetadata().getAnnotations());
         var restore = new RestoreJob(
                 client,
                 owner,
                 jobs,
                 access,
+                epoch,
                 message -> events.inform(
                         ensemble, condition("Restored", Condition.Status.True, StatusReason.Restored, message), now()));
         Optional<BackupSource> source = ensemble.getSpec().backupToRestore();
-        List<PersistentVolumeClaim> pvcs = source.isPresent() ? restore.pvcs() : List.of();
+        Optional<RestoreRequest> request = RestoreRequest.of(
+                ensemble.getSpec(),
+                owner,
+                Labels.annotation(ensemble, Labels.FOUNDED).orElse(null),
+                epoch);
+        boolean restores = source.isPresent()
+                || request.isPresent()
+                || context.getSecondaryResources(Job.class).stream()
+                        .anyMatch(job -> job.getMetadata().getName().equals(names.restoreJob()));
+        List<PersistentVolumeClaim> pvcs = restores ? restore.pvcs() : List.of();
         if (ignoredRestores.isNewlyIgnored(ensemble, pvcs)) {
             String message = "spec.bootstrap.fromBackup is ignored, because the ensemble already has PVCs. Remove the"
-                    + " field, or restore the backup as a new Ensemble with another name";
+                    + " field. To replace the data with a backup, run kubectl quorate restore";
             events.warn(
                     ensemble,
-                    condition("Restored", Condition.Status.False, StatusReason.RestoreIgnored, message),
+                    condition("Restored", Condition.Status.False, Problem.Reason.RestoreIgnored, message),
                     now());
         }
-        if (source.isPresent() && restore.advance(source.get(), pvcs, now())) {
+        // The old members of spec.restore still serve, so their backups continue.
+        if (restores && restore.advance(request, pvcs, now()) && request.isEmpty()) {
             return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(RESTORE_POLL);
         }
         boolean hasJobs = BackupSchedule.of(ensemble).isPresent()
@@ -154,9 +168,9 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
         Optional<String> refusal = keepSchedule(new BackupSchedule(client, ensemble, owner, jobs, provenance), context);
         states.of(ensemble).backups().report(ensemble, context.getSecondaryResources(EnsembleBackup.class), refusal);
         if (refusal.isEmpty()) {
-            return provenance.known()
+            return provenance.known() && request.isEmpty()
                     ? UpdateControl.noUpdate()
-                    : UpdateControl.<Ensemble>noUpdate().rescheduleAfter(PROVENANCE_POLL);
+                    : UpdateControl.<Ensemble>noUpdate().rescheduleAfter(SLOW_POLL);
         }
         events.warn(
                 ensemble,
@@ -202,7 +216,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                         .orElse(null));
     }
 
-    private static Condition condition(String type, Condition.Status status, StatusReason reason, String message) {
+    private static Condition condition(String type, Condition.Status status, Enum<?> reason, String message) {
         return new Condition(type, status, reason.name(), message, now().toString(), 0);
     }
 

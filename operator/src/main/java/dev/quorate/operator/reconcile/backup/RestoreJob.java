@@ -7,6 +7,7 @@ import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.JobPods;
 import dev.quorate.operator.desired.backup.BackupJobs;
+import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
@@ -22,6 +23,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,10 +34,16 @@ import org.jspecify.annotations.Nullable;
  * Labels#RESTORE}, and this class reports failures in its value. Only the success of a Job that was created for this
  * very PVC removes the annotation.
  *
+ * @param afterEpoch see {@link BackupJobs#restore}
  * @param onRestored gets a description of the restored backup
  */
 record RestoreJob(
-        KubernetesClient client, Owner owner, BackupJobs jobs, AccessCheck access, Consumer<String> onRestored) {
+        KubernetesClient client,
+        Owner owner,
+        BackupJobs jobs,
+        AccessCheck access,
+        long afterEpoch,
+        Consumer<String> onRestored) {
     /** Lists the ensemble's PVCs. */
     List<PersistentVolumeClaim> pvcs() {
         return client.persistentVolumeClaims()
@@ -45,11 +53,12 @@ record RestoreJob(
                 .getItems();
     }
 
-    /** Takes the next step. Returns false if no PVC waits for a restore. */
-    boolean advance(BackupSource backup, List<PersistentVolumeClaim> pvcs, Instant now) {
+    /** Takes the next step. Returns false if no PVC waits for a backup that the spec names. */
+    boolean advance(Optional<RestoreRequest> request, List<PersistentVolumeClaim> pvcs, Instant now) {
         Optional<PersistentVolumeClaim> marked = pvcs.stream()
-                .filter(pvc -> pvc.getMetadata().getAnnotations().containsKey(Labels.RESTORE))
-                .findFirst();
+                .filter(pvc -> pvc.getMetadata().getAnnotations().containsKey(Labels.RESTORE)
+                        && backupFor(pvc, request).isPresent())
+                .min(Comparator.comparing(PersistentVolumeClaim::isMarkedForDeletion));
         Job live = client.batch()
                 .v1()
                 .jobs()
@@ -57,11 +66,19 @@ record RestoreJob(
                 .withName(jobs.names().restoreJob())
                 .get();
         if (marked.isPresent() && !marked.get().isMarkedForDeletion()) {
-            advance(backup, marked.get(), live, now);
+            advance(backupFor(marked.get(), request).orElseThrow(), marked.get(), live, now);
         } else if (live != null && owner.controls(live.getMetadata())) {
             delete(live); // its Pod would keep the PVC from ever being deleted
         }
         return marked.isPresent();
+    }
+
+    private Optional<BackupSource> backupFor(PersistentVolumeClaim pvc, Optional<RestoreRequest> request) {
+        return Labels.isStaged(pvc)
+                ? request.filter(each ->
+                                Labels.annotation(pvc, Labels.CLUSTER_ID).equals(Optional.of(each.clusterId())))
+                        .map(RestoreRequest::backup)
+                : jobs.spec().backupToRestore();
     }
 
     private void advance(BackupSource backup, PersistentVolumeClaim pvc, @Nullable Job live, Instant now) {
@@ -69,8 +86,9 @@ record RestoreJob(
         if (identity == null) {
             return; // the planner reports it
         }
-        Optional<String> refusal = access.ofJob(
-                jobs.names(), jobs.spec(), "spec.bootstrap.fromBackup.source", backup.source(), backup.file());
+        String field = Labels.isStaged(pvc) ? "spec.restore" : "spec.bootstrap";
+        Optional<String> refusal =
+                access.ofJob(jobs.names(), jobs.spec(), field + ".fromBackup.source", backup.source(), backup.file());
         if (refusal.isPresent()) {
             if (live != null && owner.controls(live.getMetadata())) {
                 delete(live);
@@ -79,7 +97,7 @@ record RestoreJob(
             return;
         }
         boolean separateLog = pvc.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
-        Job wanted = jobs.restore(owner.reference(), identity, separateLog, backup);
+        Job wanted = jobs.restore(owner.reference(), identity, separateLog, backup, afterEpoch);
         String hash = InputHash.ofText(
                 pvc.getMetadata().getUid() + client.getKubernetesSerialization().asJson(wanted.getSpec()));
         String name = jobs.names().restoreJob();
@@ -133,6 +151,8 @@ record RestoreJob(
                     .map(summary -> "Restored " + summary.path("znodes").asLong() + " znodes from "
                             + summary.path("location").asText())
                     .orElse("Restored the backup"));
+        } else if (progress.isFinished() && Labels.isStaged(pvc)) {
+            mark(pvc, progress.failure());
         } else if (progress.isFinished()) {
             mark(
                     pvc,

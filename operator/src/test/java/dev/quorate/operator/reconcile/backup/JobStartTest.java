@@ -3,6 +3,7 @@ package dev.quorate.operator.reconcile.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
@@ -16,6 +17,7 @@ import dev.quorate.operator.access.AccessPolicy;
 import dev.quorate.operator.act.StubApiServer;
 import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.backup.BackupJobs;
+import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -216,6 +218,22 @@ class JobStartTest {
     }
 
     @Test
+    void stagedPvcIsFilledOnlyForItsOwnRequestAndAboveTheRecordedEpoch() {
+        Ensemble ensemble = ensemble(STORAGE, "");
+        var backup = new BackupSource(
+                ensemble.getSpec().backupToRestore().orElseThrow().source(), "requested.qbk");
+        PersistentVolumeClaim pvc = pvc("1", ", quorate.dev/restore: pending, quorate.dev/removed: staged", NOW);
+        var job = new RestoreJob(api.client(), OWNER, jobs(ensemble), access, 0x4000001, restored -> {});
+
+        job.advance(Optional.empty(), List.of(pvc), NOW);
+        job.advance(Optional.of(new RestoreRequest(backup, "another")), List.of(pvc), NOW);
+        assertThat(writes).isEmpty();
+
+        job.advance(Optional.of(new RestoreRequest(backup, "cr")), List.of(pvc), NOW);
+        assertThat(writes).singleElement().asString().contains("requested.qbk", "--after-zxid=0x400000100000000");
+    }
+
+    @Test
     void restoreThatIsAddedToARunningEnsembleIsReportedOnce() {
         var restores = new IgnoredRestores(names -> true);
         Ensemble ensemble = ensemble(STORAGE, "");
@@ -352,8 +370,8 @@ class JobStartTest {
     private void restore(Ensemble ensemble) {
         PersistentVolumeClaim pvc = pvc("1", ", quorate.dev/restore: earlier", NOW);
         objects.put("data-zk-1", Serialization.asJson(pvc));
-        new RestoreJob(api.client(), OWNER, jobs(ensemble), access, restored -> {})
-                .advance(ensemble.getSpec().backupToRestore().orElseThrow(), List.of(pvc), NOW);
+        new RestoreJob(api.client(), OWNER, jobs(ensemble), access, 0, restored -> {})
+                .advance(Optional.empty(), List.of(pvc), NOW);
     }
 
     private BackupSchedule schedule(Ensemble ensemble) {

@@ -145,8 +145,13 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
                 .build();
     }
 
-    /** Returns the Job that fills the volumes of a cluster's only initial member. It is safe to run it again. */
-    public Job restore(OwnerReference owner, ClusterIdentity identity, boolean separateLog, BackupSource backup) {
+    /**
+     * Returns the Job that fills the volumes of a cluster's only initial member. It is safe to run it again.
+     *
+     * @param afterEpoch an epoch that clients may have seen besides the backup's, or 0
+     */
+    public Job restore(
+            OwnerReference owner, ClusterIdentity identity, boolean separateLog, BackupSource backup, long afterEpoch) {
         int id = identity.initialMembers().getFirst();
         var pod = new ToolsPod(names, spec, backup.source(), image);
         pod.mountPvc("data", names.pvc(id), ServerConfig.DATA_DIRECTORY);
@@ -159,6 +164,9 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
                         + ServerConfig.memberLine(names, id, true, ServiceTemplates.advertisesMembers(spec, false))
                                 .text(),
                 "--if-absent"));
+        if (afterEpoch > 0) {
+            arguments.add("--after-zxid=0x" + Long.toHexString(afterEpoch << Integer.SIZE));
+        }
         if (MemorySettings.followsLimit(spec) && MemorySettings.heapPercent(spec) == null) {
             arguments.add("--member-memory=" + MemorySettings.limitBytes(spec));
         }

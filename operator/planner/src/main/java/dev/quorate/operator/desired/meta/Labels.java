@@ -64,6 +64,15 @@ public final class Labels {
 
     public static final String TO_DELETE = "to-delete";
 
+    /**
+     * Value of {@link #REMOVED}: the PVC is being prepared for {@code spec.restore}, and belongs to no member yet. With
+     * this key, an operator that does not know such PVCs ignores them too.
+     */
+    public static final String STAGED = "staged";
+
+    /** Annotation on Ensembles: an epoch that members have reached after a recovery or a restore. */
+    public static final String EPOCH = "quorate.dev/epoch";
+
     /** Annotation on PVCs: the node on which the member's process may be running. */
     public static final String NODE = "quorate.dev/node";
 
@@ -247,5 +256,9 @@ public final class Labels {
 
     public static Optional<String> annotation(HasMetadata object, String key) {
         return Optional.ofNullable(object.getMetadata().getAnnotations()).map(all -> all.get(key));
+    }
+
+    public static boolean isStaged(PersistentVolumeClaim pvc) {
+        return annotation(pvc, REMOVED).filter(STAGED::equals).isPresent();
     }
 }

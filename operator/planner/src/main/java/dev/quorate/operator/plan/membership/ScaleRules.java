@@ -188,6 +188,7 @@ public final class ScaleRules {
         List<String> pvcs = membership.known()
                 ? observed.pvcs().values().stream()
                         .filter(pvc -> pvc.removed()
+                                && !pvc.staged()
                                 && !pvc.terminating()
                                 && membership.all().contains(pvc.id()))
                         .map(ObservedPvc::name)
@@ -248,6 +249,7 @@ public final class ScaleRules {
         TargetMembership target = TargetMembership.of(observed, membership);
         var ids = new TreeSet<>(observed.pvcs().keySet());
         ids.addAll(observed.pods().keySet());
+        ids.removeIf(id -> pvc(observed, id).filter(ObservedPvc::staged).isPresent());
         ids.removeAll(membership.all());
         ids.removeAll(joiners(target, membership));
         return new ArrayList<>(ids);

@@ -73,7 +73,8 @@ public final class MemberRules {
             return Optional.empty(); // Both belong to another application, such as a StatefulSet of the same name.
         }
         if (pod.origin().admission() != null && waitsForAdmission(observed, pod)) {
-            boolean mayRun = pod.ours() && !pod.terminal() && !pod.terminating() && !pvc.terminating();
+            boolean mayRun =
+                    pod.ours() && !pod.terminal() && !pod.terminating() && !pvc.terminating() && !pvc.removed();
             return mayRun && !pod.hasLost(pvc)
                     ? Optional.of(new Step.RecordNodes.Note(
                             pvc.name(),

@@ -22,6 +22,8 @@ public record ObservedPvc(
         REMOVED,
         /** The policy was to delete it when its member was removed. */
         TO_DELETE,
+        /** It is being prepared for a restore, and counts as removed until then. */
+        STAGED,
         TERMINATING,
         /** Its member keeps the transaction log on a second PVC. */
         SEPARATE_LOG,
@@ -87,6 +89,10 @@ public record ObservedPvc(
 
     public boolean toDelete() {
         return flags.contains(Flag.TO_DELETE);
+    }
+
+    public boolean staged() {
+        return flags.contains(Flag.STAGED);
     }
 
     public boolean terminating() {

@@ -98,6 +98,7 @@ public record Problem(Reason reason, Explanation explanation) {
         LeaderNotPreferred(DEFERRED),
         StorageDiffers(DEFERRED),
         SelectorMatchesNoMember(DEFERRED),
+        RestoreIgnored(DEFERRED),
         FieldHeld(DEFERRED);
 
         private final Severity severity;

@@ -10,6 +10,7 @@ public enum RuleName {
     CLAIM_OWNERS,
     SEPARATE_COPY,
     NOTE_NAMESPACE,
+    NOTE_EPOCH,
     ADOPT,
     NOTE_NODES,
     ADMIT_PODS,

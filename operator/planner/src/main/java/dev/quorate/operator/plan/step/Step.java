@@ -652,11 +652,11 @@ public sealed interface Step {
     }
 
     /**
-     * Deletes the Pods of all members if the Ensemble still asks for hibernation.
+     * Deletes the Pods of all members if the Ensemble still asks for that.
      *
      * @param uidsByPod the uid of each Pod, by name
      */
-    record StopMembers(SortedMap<String, String> uidsByPod) implements Action {
+    record StopMembers(SortedMap<String, String> uidsByPod, String why) implements Action {
         @Override
         public Impact impact() {
             return Impact.reversible(StepReason.StopMembers, Effect.Stop);
@@ -664,7 +664,47 @@ public sealed interface Step {
 
         @Override
         public String summary() {
-            return "Stopping " + String.join(", ", uidsByPod.keySet()) + " because spec.hibernated is true";
+            return "Stopping " + String.join(", ", uidsByPod.keySet()) + " because " + why;
+        }
+    }
+
+    /**
+     * Makes a restored PVC that of the only member, and keeps the old members' PVCs as removed and without an owner.
+     *
+     * @param resourceVersion the version that the restored PVC must still have
+     * @param logPvc the member's log PVC, if it is still staged
+     * @param image the image to record with the commit, or null if an interrupted attempt has committed
+     */
+    record SwitchCluster(
+            String clusterId,
+            String pvc,
+            String resourceVersion,
+            @Nullable String logPvc,
+            @Nullable String image,
+            List<String> oldPvcs)
+            implements Action {
+        @Override
+        public Impact impact() {
+            return Impact.irreversible(StepReason.SwitchCluster, Effect.Stop);
+        }
+
+        @Override
+        public String summary() {
+            return "Replacing all data with the backup on PVC " + pvc
+                    + (oldPvcs.isEmpty() ? "" : ". The old data stays on " + String.join(", ", oldPvcs));
+        }
+    }
+
+    /** Records an epoch on the Ensemble. */
+    record RecordEpoch(long epoch) implements Action {
+        @Override
+        public Impact impact() {
+            return Impact.reversible(StepReason.NoteEpoch, Effect.None);
+        }
+
+        @Override
+        public String summary() {
+            return "Recording epoch " + epoch + ", above which a restore must start";
         }
     }
 

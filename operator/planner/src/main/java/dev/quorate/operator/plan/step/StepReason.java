@@ -37,8 +37,12 @@ public enum StepReason {
     Adopt,
     /** The operator updates the common labels and annotations of objects. */
     UpdateMetadata,
-    /** The operator stops all members for hibernation. */
+    /** The operator stops all members for hibernation or a restore. */
     StopMembers,
+    /** The operator makes a restored PVC that of the only member. */
+    SwitchCluster,
+    /** The operator records on the Ensemble the epoch above which a restore must start. */
+    NoteEpoch,
     /** The operator updates the labels of member Pods. */
     LabelPods,
     /** The operator creates the PVCs of new members. */

@@ -51,7 +51,7 @@ public final class RestoreRules {
                 .build();
     }
 
-    private static Optional<String> restoredFrom(ObservedState observed) {
+    static Optional<String> restoredFrom(ObservedState observed) {
         return observed.memberPvcs().stream()
                 .flatMap(pvc -> Stream.ofNullable(pvc.recorded().restoredFrom()))
                 .findFirst();
@@ -69,14 +69,15 @@ public final class RestoreRules {
         return origin.filter(file -> !file.equals(backup.file()))
                 .map(file -> new Problem(
                         Reason.RestoreFailed,
-                        Explanation.of("No member starts, because spec.bootstrap.fromBackup names " + backup.file()
-                                        + ", but the PVCs of an earlier Ensemble hold data from "
-                                        + (file.isEmpty() ? "no backup" : "the backup " + file) + ": "
-                                        + observed.memberPvcs().stream()
-                                                .map(ObservedPvc::name)
-                                                .collect(Collectors.joining(", "))
-                                        + ". To give up their data for the backup, delete these PVCs. To start with"
-                                        + " their data, remove the field from the manifest and from the Ensemble: ")
+                        Explanation.of(
+                                        "No member starts, because spec.bootstrap.fromBackup names " + backup.file()
+                                                + ", but the PVCs of an earlier Ensemble hold data from "
+                                                + (file.isEmpty() ? "no backup" : "the backup " + file) + ": "
+                                                + observed.memberPvcs().stream()
+                                                        .map(ObservedPvc::name)
+                                                        .collect(Collectors.joining(", "))
+                                                + ". To give up their data for the backup, delete these PVCs. To start with"
+                                                + " their data, which kubectl quorate restore can then replace and keep, remove the field from the manifest and from the Ensemble: ")
                                 .thenCommand(observed.names().patchCommand("{\"spec\":{\"bootstrap\":null}}"))));
     }
 

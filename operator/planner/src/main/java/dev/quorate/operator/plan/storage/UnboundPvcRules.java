@@ -63,6 +63,7 @@ public final class UnboundPvcRules {
         Stream.of(observed.pvcs(), observed.planningInputs().logPvcs())
                 .flatMap(pvcs -> pvcs.values().stream())
                 .filter(pvc -> pvc.removed()
+                        && !pvc.staged()
                         && isUnbound(pvc)
                         && !membership.running().contains(pvc.id())
                         && !observed.pods().containsKey(pvc.id()))
@@ -102,7 +103,7 @@ public final class UnboundPvcRules {
     private static Stream<ObservedPvc> unbound(ObservedState observed, int id) {
         return Stream.of(observed.pvcs(), observed.planningInputs().logPvcs())
                 .flatMap(pvcs -> Stream.ofNullable(pvcs.get(id)))
-                .filter(pvc -> isUnbound(pvc) && !pvc.removed());
+                .filter(pvc -> isUnbound(pvc) && (!pvc.removed() || pvc.staged()));
     }
 
     private static boolean isUnbound(ObservedPvc pvc) {

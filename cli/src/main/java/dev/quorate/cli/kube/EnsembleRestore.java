@@ -1,0 +1,154 @@
+package dev.quorate.cli.kube;
+
+import dev.quorate.cli.command.ConfirmOption;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.Units;
+import dev.quorate.crds.BackupSource;
+import dev.quorate.crds.BackupSpec;
+import dev.quorate.crds.BackupStorage;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.EnsembleBackupStatus;
+import dev.quorate.crds.RestoreSpec;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.ResourceNames;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The mixin with which {@code kubectl quorate restore} selects a backup, and requests it in {@code spec.restore}. */
+public final class EnsembleRestore {
+    @Option(names = "--latest", description = "Replace all data with the newest completed EnsembleBackup.")
+    private boolean latest;
+
+    @Option(names = "--backup", paramLabel = "NAME", description = "Replace all data with this EnsembleBackup.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Replace all data with this file, relative to the folder of spec.backup.destination.")
+    private @Nullable String file;
+
+    /** Returns how many of the options are given. */
+    public long given() {
+        return Stream.of(latest, name != null, file != null).filter(set -> set).count();
+    }
+
+    /** Shows the backup, asks, and writes the request. */
+    public RestoreSpec request(KubeTarget kube, Terminal terminal, ConfirmOption confirm) {
+        Ensemble ensemble = kube.ensemble();
+        String clusterId = Labels.annotation(ensemble, Labels.FOUNDED)
+                .orElseThrow(() -> new CliException(
+                        ExitCode.CONFLICT,
+                        kube.name() + " has no data to replace yet. A new Ensemble takes spec.bootstrap.fromBackup"));
+        Optional<EnsembleBackup> record = select(kube);
+        var request = new RestoreSpec(source(ensemble, record), clusterId);
+
+        terminal.note("Backup: " + request.fromBackup().file()
+                + record.map(backup -> describe(backup, clusterId))
+                        .orElse(", of unknown age, because no EnsembleBackup names it"));
+        terminal.note("Lost: every write after that backup, and all sessions with their ephemeral znodes");
+        terminal.note("Kept: the present data on its PVCs. The members stop only once the backup is verified");
+        confirm.require(
+                terminal,
+                "Replace all data of " + kube.client().getNamespace() + "/" + kube.name() + " with this backup?");
+
+        if (kube.setSpecField("restore", request).get("spec", "restore") == null) {
+            throw new CliException(
+                    ExitCode.CONFLICT, "The cluster's CRD lacks spec.restore: upgrade the CRDs and the operator");
+        }
+        if (request.equals(ensemble.getSpec().restore())) {
+            // The spec is unchanged, so only this makes the operator try again.
+            kube.client()
+                    .batch()
+                    .v1()
+                    .jobs()
+                    .withName(new ResourceNames(kube.client().getNamespace(), kube.name()).restoreJob())
+                    .delete();
+        }
+        if (ensemble.getSpec().paused()) {
+            terminal.note("The operator waits until spec.paused is false");
+        }
+        return request;
+    }
+
+    private Optional<EnsembleBackup> select(KubeTarget kube) {
+        if (file != null && (!file.matches("[^/].*[^/]") || file.contains("://"))) {
+            throw CliException.usage("--file must be relative to the destination's folder, as in scheduled/NAME.qbk");
+        }
+        List<EnsembleBackup> all =
+                kube.client().resources(EnsembleBackup.class).list().getItems();
+        if (name != null) {
+            EnsembleBackup named = all.stream()
+                    .filter(backup -> backup.getMetadata().getName().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new CliException(
+                            ExitCode.NOT_FOUND,
+                            "The namespace " + kube.client().getNamespace() + " has no EnsembleBackup " + name));
+            if (!isCompleted(named)) {
+                throw new CliException(ExitCode.CONFLICT, "EnsembleBackup " + name + " is not Completed");
+            }
+            return Optional.of(named);
+        }
+        Stream<EnsembleBackup> own = all.stream()
+                .filter(backup ->
+                        isCompleted(backup) && backup.getSpec().ensemble().equals(kube.name()));
+        if (file != null) {
+            return own.filter(backup -> Objects.equals(backup.getStatus().file(), file))
+                    .findFirst();
+        }
+        // A backup of an earlier point in time is not the latest state, however new it is.
+        return Optional.of(own.filter(backup -> backup.getSpec().at() == null)
+                .max(Comparator.comparing(EnsembleRestore::stateTime))
+                .orElseThrow(() -> new CliException(
+                        ExitCode.NOT_FOUND,
+                        kube.name() + " has no completed EnsembleBackup. Name a file of its destination with --file")));
+    }
+
+    private static boolean isCompleted(EnsembleBackup backup) {
+        EnsembleBackupStatus status = backup.getStatus();
+        return backup.getSpec() != null
+                && status != null
+                && status.phase() == EnsembleBackupStatus.Phase.Completed
+                && Stream.of(status.file(), status.takenAt(), status.treeTime()).allMatch(Objects::nonNull);
+    }
+
+    /** Returns the time from which on writes are missing in a completed backup. */
+    private static Instant stateTime(EnsembleBackup backup) {
+        EnsembleBackupStatus status = backup.getStatus();
+        return Instant.parse(backup.getSpec().at() == null ? status.takenAt() : status.treeTime());
+    }
+
+    private BackupSource source(Ensemble ensemble, Optional<EnsembleBackup> record) {
+        BackupStorage storage = record.filter(backup -> file == null)
+                .map(backup -> backup.getSpec().destination())
+                .or(() -> Optional.ofNullable(ensemble.getSpec().backup()).map(BackupSpec::destination))
+                .orElseThrow(() -> new CliException(
+                        ExitCode.CONFLICT, "Set spec.backup.destination of the Ensemble to where the backup is kept"));
+        return new BackupSource(
+                storage,
+                Objects.requireNonNull(
+                        record.map(backup -> backup.getStatus().file()).orElse(file)));
+    }
+
+    private static String describe(EnsembleBackup backup, String clusterId) {
+        EnsembleBackupStatus status = backup.getStatus();
+        Duration age = Duration.between(stateTime(backup), Instant.now());
+        return ", with " + Units.count(Objects.requireNonNullElse(status.znodes(), 0L), "znode") + " as of "
+                + stateTime(backup) + ", "
+                + (age.toHours() < 2 ? Units.count(age.toMinutes(), "minute") : Units.count(age.toHours(), "hour"))
+                + " ago"
+                + (clusterId.equals(status.clusterId())
+                        ? ""
+                        : ". It is from another cluster of " + backup.getSpec().ensemble() + ": " + status.clusterId());
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quorate.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.RestoreSpec;
+import dev.quorate.localcluster.LocalCluster;
+import dev.quorate.testkit.NeedsLinux;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which backup {@code kubectl quorate restore} requests. No operator runs. */
+@NeedsLinux
+class PluginRestoreTest {
+    @AutoClose
+    private final LocalCluster cluster;
+
+    private final KubectlQuorate plugin;
+
+    PluginRestoreTest(@TempDir Path folder) throws IOException {
+        cluster = LocalCluster.start(folder);
+        plugin = new KubectlQuorate(cluster, Files.writeString(folder.resolve("plugin-kubeconfig"), """
+                current-context: c
+                clusters: [{name: c, cluster: {server: "%s"}}]
+                contexts: [{name: c, context: {cluster: c}}]
+                """.formatted(
+                        cluster.client().getMasterUrl())));
+        cluster.client()
+                .resource(Serialization.unmarshal(EnsembleBackup.definitionYaml(), CustomResourceDefinition.class))
+                .serverSideApply();
+        cluster.client()
+                .resource(Serialization.unmarshal("""
+                        metadata: {name: zk, annotations: {quorate.dev/founded: present}}
+                        spec: {backup: {destination: {encryptionSecretName: key, s3: {bucket: backups}}}}
+                        """, Ensemble.class))
+                .inNamespace(cluster.namespace())
+                .create();
+    }
+
+    @Test
+    void requestsTheSelectedBackupForThePresentClusterOnceConfirmed() {
+        assertThat(plugin.run("restore", "zk", "--latest", "--yes").exitCode()).isEqualTo(ExitCode.NOT_FOUND.code());
+        backup("older", "{ensemble: zk, destination: {pvc: {claimName: own}}}", "Completed", 9);
+        backup("newest", "{ensemble: zk}", "Completed", 3);
+        backup("failed", "{ensemble: zk}", "Failed", 1);
+        backup("point", "{ensemble: zk, at: '0x1'}", "Completed", 1);
+        backup("foreign", "{ensemble: other}", "Completed", 1);
+
+        var unconfirmed = plugin.run("restore", "zk", "--latest");
+        assertThat(unconfirmed.exitCode()).isEqualTo(ExitCode.NOT_CONFIRMED.code());
+        assertThat(unconfirmed.err()).contains("newest.qbk", "3 hours ago", "every write after", "sessions");
+        assertThat(plugin.run("restore", "zk", "--backup=failed", "--yes").exitCode())
+                .isEqualTo(ExitCode.CONFLICT.code());
+        assertThat(plugin.run("restore", "zk", "--file=s3://backups/a.qbk", "--yes")
+                        .exitCode())
+                .isEqualTo(ExitCode.USAGE.code());
+        assertThat(cluster.ensemble("zk").require().getSpec().restore()).isNull();
+
+        RestoreSpec latest = request("--latest");
+        assertThat(latest.replacesClusterId()).isEqualTo("present");
+        assertThat(latest.fromBackup().file()).isEqualTo("newest.qbk");
+        assertThat(latest.fromBackup().source().encryptionSecretName()).isEqualTo("key");
+
+        var own = request("--backup=older").fromBackup().source();
+        assertThat(own.pvc()).isNotNull();
+        assertThat(own.s3()).as("the storage of the earlier request").isNull();
+
+        var file = request("--file=imported.qbk").fromBackup();
+        assertThat(file.file()).isEqualTo("imported.qbk");
+        assertThat(file.source()).isEqualTo(latest.fromBackup().source());
+    }
+
+    private RestoreSpec request(String option) {
+        plugin.ok("restore", "zk", option, "--yes");
+        return Objects.requireNonNull(cluster.ensemble("zk").require().getSpec().restore());
+    }
+
+    private void backup(String name, String spec, String phase, int hoursAgo) {
+        Instant taken = Instant.now().minus(Duration.ofHours(hoursAgo));
+        var backup = Serialization.unmarshal(
+                """
+                metadata: {name: %s, namespace: %s}
+                spec: %s
+                status: {phase: %s, file: %s.qbk, takenAt: '%s', treeTime: '%s', clusterId: present, znodes: 7}
+                """.formatted(name, cluster.namespace(), spec, phase, name, taken, taken), EnsembleBackup.class);
+        EnsembleBackup stored = cluster.client().resource(backup).create();
+        stored.setStatus(backup.getStatus());
+        cluster.client().resource(stored).updateStatus();
+    }
+}
