@@ -95,6 +95,7 @@ public final class TopCommand {
 
     private static TopResponse response(
             TopRequest request, RequestSample sample, List<TopResponse.TenantLoad> tenants) {
+        sample.finish();
         return new TopResponse(
                 request.durationMs(),
                 sample.total().reads(),

@@ -37,8 +37,13 @@ public final class RequestSample {
             return writes;
         }
 
-        private long sum() {
+        long sum() {
             return reads + writes;
+        }
+
+        void add(Counts other) {
+            reads += other.reads;
+            writes += other.writes;
         }
 
         private void add(boolean write) {
@@ -60,13 +65,17 @@ public final class RequestSample {
             case Request.MultiRead multi -> multi.ops().forEach(read -> count(sender, read.path(), false));
             case Request.Read other -> count(sender, null, false);
             case Request.Write write -> count(sender, path(write.command()), true);
-            case Request.WriteMulti write -> write.multi().ops().forEach(op -> count(sender, op.path(), true));
+            case Request.WriteMulti write -> write.multi().ops().forEach(op -> count(sender, path(op), true));
             default -> {} // pings, authentication and malformed requests
         }
     }
 
     private static @Nullable String path(Command command) {
         return switch (command) {
+            // The path of a sequential create is only a prefix, and names no znode.
+            case Command.Create create
+            when create.mode().isSequential() && create.path().startsWith("/") ->
+                create.path().substring(0, Math.max(1, create.path().lastIndexOf('/')));
             case Command.Op op -> op.path();
             case Command.SetAcl setAcl -> setAcl.path();
             default -> null;
@@ -105,6 +114,11 @@ public final class RequestSample {
             approximate = true;
         }
         return table.computeIfAbsent(key, unused -> new Counts());
+    }
+
+    /** Completes a stopped sample with the {@link SpreadLoad}. It is too slow for the event loop. */
+    public void finish() {
+        paths.putAll(SpreadLoad.addToParents(paths));
     }
 
     public Counts total() {

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.client.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Request;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,55 @@ class RequestSampleTest {
         assertThat(paths.getFirst().getKey()).startsWith("/busy").hasSize(RequestSample.MAX_PATH_CHARS + 3);
         assertThat(paths.getFirst().getValue().reads()).isEqualTo(300);
         assertThat(sample.isApproximate()).isTrue();
+    }
+
+    private void write(Command.Op op) {
+        sample.add(SENDER, new Request.WriteMulti(new Command.Multi(List.of(op)), List.of()));
+    }
+
+    private void read(String path, int times) {
+        for (int i = 0; i < times; i++) {
+            sample.add(SENDER, new Request.GetData(path, false));
+        }
+    }
+
+    private List<String> busiest(int limit) {
+        sample.finish();
+        return sample.busiestPaths(limit).stream()
+                .map(path -> path.getKey() + " " + path.getValue().reads() + " "
+                        + path.getValue().writes())
+                .toList();
+    }
+
+    @Test
+    void loadOnManyChildrenAlsoCountsForTheirParent() {
+        for (int i = 0; i < 125; i++) {
+            write(new Command.Create("/state/" + i, null, List.of(), CreateMode.PERSISTENT));
+            write(new Command.Delete("/state/" + i, -1));
+            read("/state-2/job-" + i + "/result/size", 1);
+        }
+        read("/state", 3);
+        read("/state/hot", 100);
+
+        assertThat(busiest(3)).containsExactly("/state 3 250", "/state-2 125 0", "/state/hot 100 0");
+    }
+
+    @Test
+    void sequentialCreateCountsForItsParent() {
+        write(new Command.Create("/queue/job-", null, List.of(), CreateMode.PERSISTENT_SEQUENTIAL));
+        write(new Command.Create("/queue/", null, List.of(), CreateMode.EPHEMERAL_SEQUENTIAL));
+
+        assertThat(busiest(9)).containsExactly("/queue 0 2");
+    }
+
+    @Test
+    void fewChildrenAndInvalidPathsAddNoParent() {
+        List<String> paths = List.of("/a/1", "/a/2", "/a/", "/a//b", "//", "/", "", "relative");
+        paths.forEach(path -> read(path, 1));
+
+        assertThat(busiest(99))
+                .containsExactlyInAnyOrderElementsOf(
+                        paths.stream().map(path -> path + " 1 0").toList());
     }
 
     @Test
