@@ -3,6 +3,7 @@ import { test as base, expect } from '@playwright/test';
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 /** @import { Page, Request } from '@playwright/test' */
+/** @import { Calls } from '../../main/resources/dev/quorate/console/core/types.js' */
 
 /** @typedef {{ origin: string, nextAddress: () => Promise<string>, stop: () => unknown }} Console */
 
@@ -59,6 +60,28 @@ export const press = (page, name) => page.getByRole('button', { name, exact: tru
 
 /** @param {Page} page @param {string} name */
 export const card = (page, name) => page.getByRole('region', { name, exact: true });
+
+/**
+ * Makes a call with the key of a page that is signed in.
+ * @template {keyof Calls} N @param {Page} page @param {N} name @param {Calls[N][0]} data @returns {Promise<Calls[N][1]>}
+ */
+export async function call(page, name, data) {
+  const { origin } = new URL(page.url());
+  const key = await page.evaluate(() => localStorage.getItem('quorate.key'));
+  const headers = { Authorization: `Bearer ${key}`, Origin: origin };
+  const response = await page.request.post(`${origin}/api/${name}`, { headers, data });
+  const { result, error } = JSON.parse((await response.text()).trim().split('\n').at(-1) ?? '');
+  expect(error).toBeUndefined();
+  return result;
+}
+
+/** @param {Page} page @param {string} path @param {string | Buffer} [content] */
+export const createZnode = (page, path, content = '') =>
+  call(page, 'create', {
+    path,
+    content: Buffer.from(content).toString('base64'),
+    acl: [{ scheme: 'world', id: 'anyone', permissions: 'cdrwa' }],
+  });
 
 /** @type {typeof base.extend<{ guard: void }, { writable: Console }>} */
 const extend = base.extend.bind(base);

@@ -1,6 +1,6 @@
 // What users do with the console. ExampleApplication has the data and the clients.
 import { expect } from '@playwright/test';
-import { card, open, press, setting, startConsole, test, visit } from './fixtures.js';
+import { call, card, createZnode, open, press, setting, startConsole, test, visit } from './fixtures.js';
 
 /** All members of the test are in one zone. @param {import('@playwright/test').Page} page */
 const expectOnlyTheZoneWarning = (page) => expect(page.locator('.problems .notice')).toHaveText([/MajorityInOneZone/]);
@@ -118,6 +118,22 @@ test('find the busiest client, the slow client and the holder of a lock', async 
   await expect(
     page.getByRole('row', { name: /report-export.*getData.*\/reports\/daily.*queue/ }).first(),
   ).toBeVisible();
+});
+
+test('a long name hides nothing beside it', async ({ page, writable }) => {
+  await open(page, writable, '/clients?tab=locks&filter=nightly');
+  const names = page.locator('.contenders').getByText(/^nightly|^127/);
+  await expect(names).toHaveCount(4);
+  await names.last().scrollIntoViewIfNeeded();
+  for (const name of await names.all()) await expect(name).toBeInViewport({ ratio: 1 });
+
+  const path = `/${'long-'.repeat(30)}`;
+  await createZnode(page, path);
+  await createZnode(page, `${path}/child`);
+  await call(page, 'delete', { path, newestCzxid: '0xffffffffff', job: '' });
+  await visit(page, `${writable.origin}/history${path}`);
+  await expect(page.getByText('and 1 znode below it')).toBeInViewport({ ratio: 1 });
+  await page.screenshot({ path: test.info().outputPath('history.png') });
 });
 
 test('watch a leader change', async ({ page, request, writable }) => {

@@ -13,8 +13,8 @@ test('markup in a name, a value and a user name stays text', async ({ page, writ
   await expectNoElements();
 
   await page.keyboard.press('3');
-  await expect(page.getByRole('row', { name: /create/ })).toContainText(`digest:${MARKUP}`);
-  await press(page, 'Details');
+  await expect(page.getByRole('row', { name: /create/ }).last()).toContainText(`digest:${MARKUP}`);
+  await page.getByRole('button', { name: 'Details' }).last().click();
   await expect(page.locator('.added')).toContainText('<script>alert(2)</script>');
   await expectNoElements();
 
@@ -38,6 +38,14 @@ test('a name cannot reorder its text, and data stays exact', async ({ page, writ
   await press(page, 'Delete');
   await expect(page.getByRole('dialog')).toContainText('/reordered/a\\u202etxt.exe');
   await expect(page.getByRole('dialog')).not.toContainText('\u202e');
+  await press(page, 'Cancel');
+
+  await page.keyboard.press('3');
+  const field = page.getByLabel('Znode or subtree');
+  await expect(field).toHaveValue('/reordered/a\\u202etxt.exe');
+  await field.press('End');
+  await field.pressSequentially('/x\n');
+  await expect(page).toHaveURL(/a%E2%80%AEtxt.exe\/x$/);
 });
 
 test('an address works once, and a browser without it gets no data', async ({ page, browser, writable }) => {

@@ -8,7 +8,8 @@ import {
   indented,
   toEditable,
 } from '../../main/resources/dev/quorate/console/logic/data.js';
-import { diff, withContext } from '../../main/resources/dev/quorate/console/logic/diff.js';
+import { diff, distinguishable, withContext } from '../../main/resources/dev/quorate/console/logic/diff.js';
+import { fromVisible, lastIndexInAnyCase } from '../../main/resources/dev/quorate/console/logic/format.js';
 import { decodeSegment } from '../../main/resources/dev/quorate/console/logic/paths.js';
 import { squarify } from '../../main/resources/dev/quorate/console/logic/treemap.js';
 import { survives } from '../../main/resources/dev/quorate/console/overview/health.js';
@@ -58,6 +59,27 @@ test('a diff has both lists, and keeps what they share', () => {
     lines.map(({ kind, text }) => ({ same: '', removed: '-', added: '+', gap: '' })[kind] + text).join(' '),
     'x -a b -c +e d +f y',
   );
+});
+
+test('changed lines never look the same', () => {
+  /** @param {string} before @param {string} after */
+  const shown = (before, after) => distinguishable(diff([before], [after])).map((line) => line.text);
+  assert.deepEqual(shown('a b', 'a b\r'), ['a b', 'a b\\r']);
+  assert.deepEqual(shown('a', 'a '), ['a', 'a·']);
+  assert.deepEqual(shown('\ta', '\u00a0a'), ['→a', '\\u00a0a']);
+  assert.deepEqual(shown('a', '\ufeffa\u200b'), ['a', '\\ufeffa\\u200b']);
+  assert.deepEqual(shown('\u00e9', 'e\u0301'), ['é', 'e\\u0301']);
+  assert.deepEqual(shown('a b', 'a c'), ['a b', 'a c']);
+});
+
+test('a match keeps its position where case changes the length', () => {
+  assert.equal(lastIndexInAnyCase('İstanbul-ß-Needle', 'NEEDLE'), 11);
+  assert.equal(lastIndexInAnyCase('-İstanbul', 'ist'), 1);
+  assert.equal(lastIndexInAnyCase('ΟΔΟΣ', 'οδος'), 0);
+});
+
+test('an edited field gets back only the characters that it had', () => {
+  assert.equal(fromVisible('a\\u202e\\x01', '\u202e'), 'a\u202e\\x01');
 });
 
 test('lines far from a change become one gap', () => {

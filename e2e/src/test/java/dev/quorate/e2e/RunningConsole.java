@@ -31,7 +31,15 @@ public final class RunningConsole implements AutoCloseable {
     }
 
     public JsonNode overview() throws IOException, InterruptedException {
-        String reply = post("overview", key, "{\"timeMs\":0}");
+        return call("overview", "{\"timeMs\":0}");
+    }
+
+    public JsonNode locks() throws IOException, InterruptedException {
+        return call("sessions", "{\"filter\":\"\",\"order\":\"NEWEST\",\"offset\":0}").required("locks");
+    }
+
+    private JsonNode call(String name, String request) throws IOException, InterruptedException {
+        String reply = post(name, key, request);
         return new ObjectMapper().readTree(reply.lines().toList().getLast()).required("result");
     }
 

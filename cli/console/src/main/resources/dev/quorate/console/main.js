@@ -4,16 +4,16 @@ import { clientsPage } from './clients/page.js';
 import { serverFailure, signIn } from './core/api.js';
 import { component, el } from './core/dom.js';
 import { address, go, route } from './core/router.js';
-import { about, dark, overview, refreshOverview, toast, toggleTheme } from './core/store.js';
+import { about, dark, overview, refreshOverview, toast, toggleTheme, warnings } from './core/store.js';
 import { usePoll } from './core/task.js';
 import { historyPage } from './history/page.js';
-import { visible } from './logic/format.js';
+import { sentence, visible } from './logic/format.js';
 import { normalize } from './logic/paths.js';
 import { health } from './overview/health.js';
 import { overviewPage } from './overview/page.js';
 import { treePage } from './tree/page.js';
 import { badge, form, iconButton, input } from './widgets/controls.js';
-import { dialog } from './widgets/dialog.js';
+import { dialog, hasUnfinishedEdit } from './widgets/dialog.js';
 import { icon } from './widgets/icons.js';
 import { blank, notice } from './widgets/states.js';
 
@@ -131,6 +131,20 @@ const help = () =>
     el('p.muted', `Quorate ${about.value?.version}. Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`),
   );
 
+/** @param {[string, string]} entry */
+const warning = ([job, message]) =>
+  notice(
+    'warn',
+    el(
+      '.row',
+      el('b', { role: 'alert' }, sentence(message)),
+      el(
+        '.tools',
+        iconButton('close', 'Dismiss', () => warnings.delete(job)),
+      ),
+    ),
+  );
+
 const app = component([], () => {
   const currentPage = () => PAGES.find((page) => page.name === route.value.page) ?? PAGES[0];
   usePoll(1000, refreshOverview);
@@ -139,7 +153,7 @@ const app = component([], () => {
     document.title = visible([place, currentPage().title, ensembleName(), 'Quorate'].filter(Boolean).join(' · '));
   });
   return () =>
-    serverFailure.value?.code === 'SIGNED_OUT'
+    serverFailure.value?.code === 'SIGNED_OUT' && !hasUnfinishedEdit()
       ? el(
           'main.centered',
           blank(
@@ -156,6 +170,7 @@ const app = component([], () => {
               el('b', 'The console does not answer, so this page is no longer current. '),
               'If its command has exited, run it again and open the new address.',
             ),
+          el('.warnings', [...warnings].map(warning)),
           el(
             'main',
             { class: route.value.page },

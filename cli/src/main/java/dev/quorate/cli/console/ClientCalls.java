@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientCalls {
     static final int PAGE_SIZE = 50;
     private static final int MAX_LOCKS = 100;
+    private static final int MAX_UNCHECKED = 3;
     private static final int MAX_SLOW_REQUESTS = 200;
     private static final int BUSIEST = 8;
     private static final Duration SAMPLE = Duration.ofSeconds(1);
@@ -60,11 +61,18 @@ final class ClientCalls {
             List<String> ephemeralPaths,
             List<String> watchedPaths) {}
 
-    /** @param waiters the first of {@code waiting}, in their order */
-    record Lock(String path, List<Client> holders, List<Client> waiters, int waiting) {}
+    /** @param client null if no listed session owns the znode */
+    record Contender(String path, @Nullable Client client) {}
 
+    /**
+     * @param holders the first of {@code holding}
+     * @param waiters the first of {@code waiting}, in their order
+     */
+    record Lock(String path, List<Contender> holders, int holding, List<Contender> waiters, int waiting) {}
+
+    /** @param unchecked some of the znodes that the console had to read to be sure of the locks, and could not */
     record Sessions(
-            int total, int matches, int offset, int pageSize, List<Row> rows, List<Lock> locks, List<String> remarks) {}
+            int total, int matches, int offset, int pageSize, List<Row> rows, List<Lock> locks, List<String> unchecked, List<String> remarks) {}
 
     /** @param clients those of the sample, by session id */
     record Load(LoadSample sample, Map<String, Client> clients, List<String> remarks) {}
@@ -92,12 +100,15 @@ final class ClientCalls {
                 .anyMatch(each -> each.ephemerals() > each.ephemeralPaths().size())) {
             remarks.add(
                     "A session has more than " + Units.count(SessionsResponse.MAX_EPHEMERAL_PATHS, "ephemeral znode")
-                            + ", so its locks may be missing");
+                            + ", so locks or their holders may be missing");
         }
-        List<Locks.Lock> locks = Locks.find(sessions.values()).stream()
+        var recipes = new Locks(sessions.values());
+        Set<String> questions = recipes.questions();
+        var answers = Existence.of(questions, questions.isEmpty() ? null : connections.zooKeeperIfOpen());
+        List<Locks.Lock> locks = recipes.find(answers.existing()).stream()
                 .filter(lock -> lock.path().toLowerCase(Locale.ROOT).contains(filter)
                         || Stream.concat(lock.holders().stream(), lock.waiters().stream())
-                                .anyMatch(session -> isNamed(session, filter)))
+                                .anyMatch(each -> each.session() != null && isNamed(each.session(), filter)))
                 .toList();
         if (locks.size() > MAX_LOCKS) {
             remarks.add("Of " + Units.count(locks.size(), "lock") + ", the " + MAX_LOCKS
@@ -113,10 +124,12 @@ final class ClientCalls {
                         .limit(MAX_LOCKS)
                         .map(lock -> new Lock(
                                 lock.path(),
-                                clients(lock.holders()),
-                                clients(lock.waiters()),
+                                contenders(lock.holders()),
+                                lock.holders().size(),
+                                contenders(lock.waiters()),
                                 lock.waiters().size()))
                         .toList(),
+                answers.unknown().stream().sorted().limit(MAX_UNCHECKED).toList(),
                 remarks);
     }
 
@@ -206,8 +219,11 @@ final class ClientCalls {
                 connection.watchedPaths());
     }
 
-    private List<Client> clients(List<SessionsResponse.Session> sessions) {
-        return sessions.stream().limit(PAGE_SIZE).map(this::client).toList();
+    private List<Contender> contenders(List<Locks.Contender> contenders) {
+        return contenders.stream()
+                .limit(PAGE_SIZE)
+                .map(each -> new Contender(each.path(), each.session() == null ? null : client(each.session())))
+                .toList();
     }
 
     private Client client(SessionsResponse.Session session) {

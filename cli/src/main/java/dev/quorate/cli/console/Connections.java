@@ -9,6 +9,7 @@ import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.kube.OperatorView;
 import dev.quorate.cli.terminal.CliException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ final class Connections {
     private final String name;
     private final ReentrantLock sessionLock = new ReentrantLock();
     private final KnownTenants tenants = new KnownTenants(this::admin);
-    private volatile long sessionId;
+    private volatile @Nullable ZooKeeper latest;
+    private final AtomicBoolean opening = new AtomicBoolean();
 
     private Connections(Target target, String name) {
         this.target = target;
@@ -60,10 +62,34 @@ final class Connections {
         try {
             target.dropEndedSession();
             ZooKeeper zooKeeper = target.zooKeeper();
-            sessionId = zooKeeper.getSessionId();
+            latest = zooKeeper;
             return zooKeeper;
         } finally {
             sessionLock.unlock();
+        }
+    }
+
+    /** Returns the session, or null while there is none. It then starts to open one, and does not wait for it. */
+    @Nullable
+    ZooKeeper zooKeeperIfOpen() {
+        ZooKeeper zooKeeper = latest;
+        if (zooKeeper != null && zooKeeper.getState().isAlive()) {
+            return zooKeeper;
+        }
+        if (opening.compareAndSet(false, true)) {
+            Thread.startVirtualThread(() -> {
+                openSession();
+                opening.set(false);
+            });
+        }
+        return null;
+    }
+
+    void openSession() {
+        try {
+            zooKeeper();
+        } catch (RuntimeException | InterruptedException notYet) {
+            // The next call that needs the session tries again, and reports the cause.
         }
     }
 
@@ -78,7 +104,8 @@ final class Connections {
 
     /** Returns the id of the console's own session, or 0. */
     long sessionId() {
-        return sessionId;
+        ZooKeeper zooKeeper = latest;
+        return zooKeeper == null ? 0 : zooKeeper.getSessionId();
     }
 
     synchronized Admin admin() {

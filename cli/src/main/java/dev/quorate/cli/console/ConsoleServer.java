@@ -65,17 +65,9 @@ final class ConsoleServer implements AutoCloseable {
     void start() throws IOException, InterruptedException {
         http.start();
         threads.execute(monitor::run);
-        threads.execute(this::openSession);
+        threads.execute(connections::openSession);
         Job.JSON.writeValue(OutputStream.nullOutputStream(), monitor.overview(0)); // loads the serializers
         listener.onAddress(address(), true);
-    }
-
-    private void openSession() {
-        try {
-            connections.zooKeeper();
-        } catch (RuntimeException | InterruptedException notYet) {
-            // The first call that needs the session tries again, and reports the cause.
-        }
     }
 
     private String address() {

@@ -6,6 +6,7 @@ import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.cli.znode.AclText;
 import dev.quorate.cli.znode.SubtreeDelete;
+import dev.quorate.cli.znode.ZnodePath;
 import dev.quorate.cli.znode.ZnodeStat;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 
 /** The calls that write znodes. Each one fails if its target has changed since the user saw it. */
@@ -45,19 +47,52 @@ final class Edits {
     String create(Create create) throws KeeperException, InterruptedException {
         String path = Api.path(create.path());
         ZooKeeper zooKeeper = connections.zooKeeper();
-        zooKeeper.create(path, create.content(), acl(create.acl()), CreateMode.PERSISTENT);
+        try {
+            zooKeeper.create(path, create.content(), acl(create.acl()), CreateMode.PERSISTENT);
+        } catch (KeeperException.NoNodeException e) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "The parent " + ZnodePath.parent(path) + " does not exist: create it first", e);
+        }
         return path;
     }
 
     ZnodeStat setData(SetData set) throws KeeperException, InterruptedException {
         String path = Api.path(set.path());
-        byte[] data = set.gzip() ? Value.gzip(set.content()) : set.content();
-        return ZnodeStat.of(sessionFor(path, set.czxid()).setData(path, data, version(set.version())));
+        int version = version(set.version());
+        ZooKeeper zooKeeper = connections.zooKeeper();
+        currentAcl(zooKeeper, path, set.czxid());
+        byte[] data = set.gzip() ? compress(zooKeeper, path, version, set.content()) : set.content();
+        return ZnodeStat.of(zooKeeper.setData(path, data, version));
+    }
+
+    /** The page has only the decompressed content, so this looks after the other bytes of the stored data. */
+    private static byte[] compress(ZooKeeper zooKeeper, String path, int version, byte[] content)
+            throws KeeperException, InterruptedException {
+        var stat = new Stat();
+        byte[] stored = zooKeeper.getData(path, false, stat);
+        if (stat.getVersion() != version) {
+            throw new KeeperException.BadVersionException(path);
+        }
+        Value value = Value.of(stored);
+        if (value == null || !value.gzip()) {
+            return Value.gzip(content);
+        }
+        if (value.trailingBytes() > 0) {
+            throw CliException.usage("Not saved, because that would drop the "
+                    + Units.count(value.trailingBytes(), "byte") + " after the gzip data. Use quorate set");
+        }
+        return Gzip.withHeaderOf(stored, Value.gzip(content));
     }
 
     ZnodeStat setAcl(SetAcl set) throws KeeperException, InterruptedException {
         String path = Api.path(set.path());
-        return ZnodeStat.of(sessionFor(path, set.czxid()).setACL(path, acl(set.acl()), version(set.aversion())));
+        List<ACL> acl = acl(set.acl());
+        ZooKeeper zooKeeper = connections.zooKeeper();
+        List<Id> present = currentAcl(zooKeeper, path, set.czxid()).stream()
+                .map(ACL::getId)
+                .toList();
+        acl.stream().map(ACL::getId).filter(id -> !present.contains(id)).forEach(AclIds::requireUsable);
+        return ZnodeStat.of(zooKeeper.setACL(path, acl, version(set.aversion())));
     }
 
     private static int version(int version) {
@@ -67,14 +102,15 @@ final class Edits {
         return version;
     }
 
-    private ZooKeeper sessionFor(String path, String czxid) throws KeeperException, InterruptedException {
-        ZooKeeper zooKeeper = connections.zooKeeper();
+    /** Fails unless the znode is the one that the user has seen. */
+    private static List<ACL> currentAcl(ZooKeeper zooKeeper, String path, String czxid)
+            throws KeeperException, InterruptedException {
         var stat = new Stat();
-        zooKeeper.getACL(path, stat);
+        List<ACL> acl = zooKeeper.getACL(path, stat);
         if (stat.getCzxid() != Api.zxid(czxid)) {
             throw new CliException(ExitCode.CONFLICT, path + " was deleted and created again");
         }
-        return zooKeeper;
+        return acl;
     }
 
     /** The client calls {@code contains(null)}, which an immutable list rejects. */

@@ -4,8 +4,6 @@ import dev.quorate.cli.backup.changes.ChangePage;
 import dev.quorate.cli.backup.changes.ZnodeChange;
 import dev.quorate.cli.backup.restore.SubtreeRestore;
 import dev.quorate.cli.backup.restore.SubtreeUndo;
-import dev.quorate.cli.terminal.CliException;
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Units;
 import java.util.List;
@@ -139,11 +137,7 @@ final class HistoryCalls {
 
     Undone undo(Undo request, Feedback feedback) throws KeeperException, InterruptedException {
         SubtreeUndo undo = compare(request.path(), request.zxid(), feedback);
-        if (request.overwrite() && !undo.fingerprint().equals(request.fingerprint())) {
-            throw new CliException(
-                    ExitCode.CONFLICT, "Nothing was restored, because a client has written there since the preview");
-        }
-        SubtreeRestore.Result result = undo.apply(request.overwrite(), connections.currentDenials());
+        SubtreeRestore.Result result = undo.apply(request.overwrite(), request.fingerprint(), connections.currentDenials());
         return new Undone(result.created(), result.overwritten());
     }
 

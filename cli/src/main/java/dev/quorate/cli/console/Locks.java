@@ -1,88 +1,173 @@
 package dev.quorate.cli.console;
 
-import dev.quorate.admin.SessionsResponse;
+import dev.quorate.admin.SessionsResponse.Session;
 import dev.quorate.cli.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes locks and leader elections among the ephemeral znodes. The server has no notion of either, so this goes by
- * the names that ZooKeeper's recipes, Curator, kazoo and Hadoop use.
+ * Recognizes the locks, semaphores and leader elections of Curator and kazoo among the ephemeral znodes. The server has
+ * no notion of these, so this goes by the names that the recipes generate.
+ *
+ * <table>
+ *   <caption>The znodes of a recipe at P. N is a sequence number.</caption>
+ *   <tr><td>Curator's mutex, elections and read-write lock<td>{@code P/_c_ID-lock-N}, or with {@code latch-},
+ *       {@code __READ__} or {@code __WRIT__}
+ *   <tr><td>Curator's semaphore<td>{@code P/leases/_c_ID-lease-N}, and a mutex at {@code P/locks} for the waiters
+ *   <tr><td>kazoo's locks and election<td>{@code P/ID__lock__N}, or with {@code __rlock__}
+ *   <tr><td>kazoo's semaphore<td>{@code P/ID}, and a lock at {@code P-__lock__} for the waiters
+ * </table>
  */
 final class Locks {
-    private static final Pattern SEQUENTIAL = Pattern.compile(".*\\d{10}", Pattern.DOTALL);
-    private static final int SEQUENCE_DIGITS = 10;
-    private static final Pattern LOCK_WORD = Pattern.compile(
-            "(?i:(?<!b)lock|latch|mutex|leader|election|master|controller)|__READ__|__WRIT__|/(read|write|x)-|/n_");
-    private static final Pattern SHARED = Pattern.compile("__READ__|__rlock__|^read-");
+    private static final String CURATOR_ID = "_c_(?:[-0-9a-f]{36}|[^-]+)-";
+    private static final String SEQUENCE = "(?<sequence>\\d{10}|-\\d{9,10})";
+    private static final Pattern CURATOR_LOCK =
+            Pattern.compile("(?:" + CURATOR_ID + ")?(?:lock-|latch-|__WRIT__|(?<shared>__READ__))" + SEQUENCE);
+    private static final Pattern CURATOR_LEASE = Pattern.compile(CURATOR_ID + "lease-" + SEQUENCE);
+    private static final Pattern KAZOO_LOCK = Pattern.compile("\\w*(?:__lock__|(?<shared>__rlock__))" + SEQUENCE);
+    private static final Pattern KAZOO_LEASE = Pattern.compile("[0-9a-f]{32}");
+    private static final String KAZOO_WAITERS = "-__lock__";
 
-    /** Curator's semaphores admit several holders, whose number only the clients know. */
-    private static final String SEMAPHORE_LEASE = "lease-";
+    /** As the recipes sort. A reader has a writer's number if that writer also reads. */
+    private static final Comparator<Contender> ORDER =
+            Comparator.comparing(Contender::sequence).thenComparing(Contender::shared);
 
-    /** @param waiters in the order in which they get the lock, if the recipe has one */
-    record Lock(String path, List<SessionsResponse.Session> holders, List<SessionsResponse.Session> waiters) {}
+    /** Each of these is by the parent's path. */
+    private final Map<String, List<Contender>> queues = new HashMap<>();
 
-    private record Contender(String name, SessionsResponse.Session session) {
-        String sequence() {
-            return name.substring(name.length() - SEQUENCE_DIGITS);
+    private final Map<String, List<Contender>> curatorLeases = new HashMap<>();
+    private final Map<String, List<Contender>> kazooLeases = new HashMap<>();
+
+    /** The znodes that kazoo's waiters wait for, and that no listed session owns. Such a lock need not be ephemeral. */
+    private final Map<String, Contender> unlisted = new HashMap<>();
+
+    /** @param waiters in the order in which they get the lock */
+    record Lock(String path, List<Contender> holders, List<Contender> waiters) {}
+
+    /** @param session null if no listed session owns the znode */
+    record Contender(
+            String path,
+            String sequence,
+            boolean shared,
+            @Nullable Session session) {}
+
+    Locks(Collection<Session> sessions) {
+        for (Session session : sessions) {
+            session.ephemeralPaths().forEach(path -> add(path, session));
         }
+        for (Session session : sessions) {
+            if (session.connection() != null) {
+                session.connection().watchedPaths().forEach(this::addWatched);
+            }
+        }
+        queues.values().forEach(queue -> queue.forEach(contender -> unlisted.remove(contender.path())));
+    }
 
-        boolean isShared() {
-            return SHARED.matcher(name).find();
+    private void add(String path, Session session) {
+        String name = ZnodePath.name(path);
+        String parent = ZnodePath.parent(path);
+        Matcher curator = CURATOR_LOCK.matcher(name);
+        Matcher lock = curator.matches() ? curator : KAZOO_LOCK.matcher(name);
+        Matcher lease = CURATOR_LEASE.matcher(name);
+        if (lock.matches()) {
+            at(queues, parent).add(contender(path, lock, session));
+        } else if (lease.matches() && parent.endsWith("/leases")) {
+            at(curatorLeases, parent).add(new Contender(path, lease.group("sequence"), false, session));
+        } else if (KAZOO_LEASE.matcher(name).matches()) {
+            at(kazooLeases, parent).add(new Contender(path, name, false, session));
         }
     }
 
-    private Locks() {}
-
-    /** Returns the locks, those with the most waiters first. */
-    static List<Lock> find(Collection<SessionsResponse.Session> sessions) {
-        var queues = new HashMap<String, List<Contender>>();
-        var watchers = new HashMap<String, List<SessionsResponse.Session>>();
-        var singles = new HashMap<String, SessionsResponse.Session>();
-        for (SessionsResponse.Session session : sessions) {
-            for (String path : session.ephemeralPaths()) {
-                String name = ZnodePath.name(path);
-                if (!SEQUENTIAL.matcher(name).matches()) {
-                    if (LOCK_WORD.matcher(name).find()) {
-                        singles.put(path, session);
-                    }
-                } else if (LOCK_WORD.matcher(path).find() && !name.contains(SEMAPHORE_LEASE)) {
-                    queues.computeIfAbsent(ZnodePath.parent(path), unused -> new ArrayList<>())
-                            .add(new Contender(name, session));
-                }
-            }
-            if (session.connection() != null) {
-                session.connection()
-                        .watchedPaths()
-                        .forEach(path -> watchers.computeIfAbsent(path, unused -> new ArrayList<>())
-                                .add(session));
-            }
+    private void addWatched(String path) {
+        Matcher lock = KAZOO_LOCK.matcher(ZnodePath.name(path));
+        if (lock.matches() && queues.containsKey(ZnodePath.parent(path))) {
+            unlisted.put(path, contender(path, lock, null));
         }
+    }
+
+    private static Contender contender(String path, Matcher lock, @Nullable Session session) {
+        return new Contender(path, lock.group("sequence"), lock.group("shared") != null, session);
+    }
+
+    private static List<Contender> at(Map<String, List<Contender>> byParent, String parent) {
+        return byParent.computeIfAbsent(parent, unused -> new ArrayList<>());
+    }
+
+    /**
+     * Returns the paths whose existence decides what is a lock, and who holds it. The leases of kazoo's semaphore have
+     * the same names as the parties of its double barrier.
+     */
+    Set<String> questions() {
+        var paths = new HashSet<>(unlisted.keySet());
+        kazooLeases.keySet().forEach(parent -> paths.add(parent + KAZOO_WAITERS));
+        paths.removeAll(queues.keySet());
+        return paths;
+    }
+
+    /**
+     * Returns the locks, those with the most waiters first.
+     *
+     * @param existing those of the {@link #questions} that are known to exist
+     */
+    List<Lock> find(Set<String> existing) {
+        var open = new HashMap<String, List<Contender>>();
+        queues.forEach((parent, queue) -> at(open, parent).addAll(queue));
+        unlisted.forEach((path, contender) -> {
+            if (existing.contains(path)) {
+                at(open, ZnodePath.parent(path)).add(contender);
+            }
+        });
+        open.values().forEach(queue -> queue.sort(ORDER));
+
         var locks = new ArrayList<Lock>();
-        queues.forEach((path, contenders) -> locks.add(queue(path, contenders)));
-        // A lock that is a single znode has no queue. Its waiters watch it.
-        singles.forEach((path, holder) -> locks.add(new Lock(
-                path,
-                List.of(holder),
-                watchers.getOrDefault(path, List.of()).stream()
-                        .filter(watcher -> watcher.sessionId() != holder.sessionId())
-                        .toList())));
+        curatorLeases.forEach((parent, leases) -> {
+            String path = ZnodePath.parent(parent);
+            List<Contender> waiters = open.remove(ZnodePath.child(path, "locks"));
+            locks.add(curatorSemaphore(path, sorted(leases), waiters == null ? List.of() : waiters));
+        });
+        kazooLeases.keySet().stream()
+                .map(parent -> parent + KAZOO_WAITERS)
+                .filter(existing::contains)
+                .forEach(waiters -> open.putIfAbsent(waiters, List.of()));
+        open.forEach((parent, queue) ->
+                locks.add(parent.endsWith(KAZOO_WAITERS) ? kazooSemaphore(parent, queue) : lock(parent, queue)));
         locks.sort(
                 Comparator.comparingInt((Lock lock) -> -lock.waiters().size()).thenComparing(Lock::path));
         return locks;
     }
 
+    private static List<Contender> sorted(List<Contender> contenders) {
+        return contenders.stream().sorted(ORDER).toList();
+    }
+
     /** The lowest sequence number holds the lock. Readers share it with the readers right behind them. */
-    private static Lock queue(String path, List<Contender> contenders) {
-        contenders.sort(Comparator.comparing(Contender::sequence));
-        int holders = (int)
-                Math.max(1, contenders.stream().takeWhile(Contender::isShared).count());
-        List<SessionsResponse.Session> ordered =
-                contenders.stream().map(Contender::session).toList();
-        return new Lock(path, ordered.subList(0, holders), ordered.subList(holders, ordered.size()));
+    private static Lock lock(String path, List<Contender> queue) {
+        Contender first = queue.getFirst();
+        int holders = (int) queue.stream()
+                .takeWhile(each -> first.shared() ? each.shared() : each.sequence().equals(first.sequence()))
+                .count();
+        return new Lock(path, queue.subList(0, first.shared() ? holders : 1), queue.subList(holders, queue.size()));
+    }
+
+    /** The first waiter has already created the last lease. It keeps the mutex until few enough leases remain. */
+    private static Lock curatorSemaphore(String path, List<Contender> leases, List<Contender> waiters) {
+        boolean pending = !waiters.isEmpty()
+                && waiters.getFirst().session() instanceof Session first
+                && first.equals(leases.getLast().session());
+        return new Lock(path, pending ? leases.subList(0, leases.size() - 1) : leases, waiters);
+    }
+
+    private Lock kazooSemaphore(String waitersPath, List<Contender> waiters) {
+        String path = waitersPath.substring(0, waitersPath.length() - KAZOO_WAITERS.length());
+        return new Lock(path, sorted(kazooLeases.getOrDefault(path, List.of())), waiters);
     }
 }

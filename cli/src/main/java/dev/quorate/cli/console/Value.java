@@ -1,11 +1,9 @@
 package dev.quorate.cli.console;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param content decompressed if {@code gzip} is true
  * @param storedBytes the size in the tree
+ * @param trailingBytes how many follow the gzip data, and are not in {@code content}
  * @param cut whether {@code content} is only the start
  */
-record Value(byte[] content, int storedBytes, boolean gzip, boolean cut) {
+record Value(byte[] content, int storedBytes, boolean gzip, int trailingBytes, boolean cut) {
     static final int MAX_BYTES = 1 << 20;
 
     static @Nullable Value of(byte @Nullable [] stored) {
@@ -26,30 +25,14 @@ record Value(byte[] content, int storedBytes, boolean gzip, boolean cut) {
     /** @param start the stored data, or its start */
     static Value of(byte[] start, int storedBytes, int maxBytes) {
         boolean partial = start.length < storedBytes;
-        byte[] unzipped = gunzip(start, partial, maxBytes + 1);
-        byte[] content = unzipped == null ? start : unzipped;
+        Gzip gzip = Gzip.read(start, partial, maxBytes + 1);
+        byte[] content = gzip == null ? start : gzip.content();
         return new Value(
                 content.length > maxBytes ? Arrays.copyOf(content, maxBytes) : content,
                 storedBytes,
-                unzipped != null,
+                gzip != null,
+                gzip == null ? 0 : gzip.trailingBytes(),
                 partial || content.length > maxBytes);
-    }
-
-    /** Returns null unless the data is gzip. It stops at the limit, because a small value can expand a thousandfold. */
-    private static byte @Nullable [] gunzip(byte[] data, boolean partial, int maxBytes) {
-        if (data.length < 2 || data[0] != 0x1f || data[1] != (byte) 0x8b) {
-            return null;
-        }
-        var out = new ByteArrayOutputStream();
-        try (var in = new GZIPInputStream(new ByteArrayInputStream(data))) {
-            byte[] buffer = new byte[8192];
-            for (int count = in.read(buffer); count >= 0 && out.size() < maxBytes; count = in.read(buffer)) {
-                out.write(buffer, 0, count);
-            }
-        } catch (IOException damagedOrPartial) {
-            return partial && out.size() > 0 ? out.toByteArray() : null;
-        }
-        return out.toByteArray();
     }
 
     static byte[] gzip(byte[] content) {

@@ -8,7 +8,9 @@ import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Durations;
 import dev.quorate.testkit.Durations.Limit;
 import dev.quorate.testkit.EmbeddedZooKeeper;
+import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.Jvm;
+import dev.quorate.testkit.TestCa;
 import dev.quorate.testkit.Tether;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Starts the servers for the browser tests in {@code cli/console/src/test/browser}. It needs Chromium and {@code npm ci}.
  * Without {@code -Dquorate.full=true}, only the browser tests with the tag {@code @smoke} run.
+ * {@code -Dquorate.test.title=REGEX} selects tests by their title.
  */
 @Tag("integration")
 class ConsoleBrowserTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
+    private static final @Nullable String TITLE = System.getProperty("quorate.test.title");
     private static final Pattern TIMED = Pattern.compile("Timed (.+): (\\d+) ms");
     private static final Path MODULE = Path.of("console").toAbsolutePath();
 
@@ -50,8 +55,39 @@ class ConsoleBrowserTest {
                     folder,
                     ensemble,
                     Map.of("TEST_ZOOKEEPER", zooKeeper.connectString()),
-                    FULL ? "(pages|safety).spec" : "--grep=@smoke",
+                    FULL || TITLE != null ? "(edits|pages|safety).spec" : "--grep=@smoke",
                     "pages");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void worksOnKubernetesWithTlsAndWithApacheZooKeeper(@TempDir Path folder) throws Exception {
+        var ca = new TestCa("ca");
+        Path member = ca.issue("CN=member", "127.0.0.1").writePem(folder.resolve("member"));
+        Path alice = ca.issue("CN=alice").writePem(folder.resolve("alice"));
+        String keys = "%1$scertFile=%2$s/tls.crt\n%1$skeyFile=%2$s/tls.key\n%1$scaFile=%2$s/ca.crt";
+        int securePort = FreePorts.next();
+        try (var kubernetes = new StubKubernetes(folder);
+                var zooKeeper = new EmbeddedZooKeeper(folder, 3000);
+                var application = new ExampleApplication(zooKeeper.connectString());
+                var ensemble = new InProcessEnsemble(
+                        folder.resolve("members"),
+                        1,
+                        "secureClientPort=" + securePort,
+                        "secureClientPortAddress=127.0.0.1",
+                        "admin.portUnification=true", // the fixture polls over HTTP
+                        "admin.needClientAuth=true",
+                        keys.formatted("quorate.ssl.", member),
+                        keys.formatted("quorate.ssl.quorum.", member))) {
+            application.writeData();
+            ensemble.cli().ok("create", "/alice", "hers", "--acl=x509:CN=alice:cdrwa");
+            var settings = Map.of(
+                    "TEST_KUBECONFIG", kubernetes.kubeconfig.toString(),
+                    "TEST_TLS_FOLDER", alice.toString(),
+                    "TEST_TLS_SERVER", "127.0.0.1:" + securePort,
+                    "TEST_ZOOKEEPER", zooKeeper.connectString());
+            runInBrowser(folder, ensemble, settings, "environments.spec", "environments");
         }
     }
 
@@ -96,6 +132,9 @@ class ConsoleBrowserTest {
                         "--output=target/browser/" + output,
                         specs)
                 .directory(MODULE.toFile());
+        if (TITLE != null) {
+            playwright.command().add("--grep=" + TITLE);
+        }
         playwright.environment().putAll(more);
         playwright
                 .environment()

@@ -19,15 +19,22 @@ import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.RawClient;
+import java.io.ByteArrayInputStream;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZKUtil;
@@ -251,6 +258,97 @@ class ConsoleTest {
                         "set-data",
                         Map.of("path", "/seen/a", "czxid", newest, "version", 0, "content", "", "gzip", false)))
                 .contains("created again");
+    }
+
+    private String czxid(String path) throws Exception {
+        return "0x" + Long.toHexString(client.exists(path, false).getCzxid());
+    }
+
+    @Test
+    void undoCreatesNothingThatItsPreviewDidNotList() throws Exception {
+        createZnode(client, "/listed/a", EMPTY);
+        createZnode(client, "/listed/b", EMPTY);
+        var request = new HashMap<String, Object>(Map.of("path", "/listed", "zxid", czxid("/listed/b")));
+        client.delete("/listed/a", -1);
+        JsonNode stale = console.call("preview-undo", request).get("fingerprint");
+        client.delete("/listed/b", -1);
+        JsonNode current = console.call("preview-undo", request).get("fingerprint");
+        client.setData("/listed", "not to be overwritten".getBytes(UTF_8), -1);
+
+        request.putAll(Map.of("overwrite", false, "job", "", "fingerprint", stale));
+        assertThat(console.failure("undo", request)).contains("Nothing was restored");
+        request.put("fingerprint", current);
+        assertThat(console.call("undo", request).get("created").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void editOfGzipDataKeepsItsHeaderAndDropsNoTrailingBytes() throws Exception {
+        byte[] plain = Value.gzip("old".getBytes(UTF_8));
+        byte[] named = ByteBuffer.allocate(plain.length + 5)
+                .put(plain, 0, 10)
+                .put("name\0".getBytes(UTF_8))
+                .put(plain, 10, plain.length - 10)
+                .put(3, (byte) 8)
+                .array();
+        createZnode(client, "/gzip/named", named);
+        createZnode(client, "/gzip/padded", Arrays.copyOf(plain, plain.length + 3));
+        var request = new HashMap<String, Object>(Map.of("version", 0, "content", "new".getBytes(UTF_8), "gzip", true));
+
+        request.putAll(Map.of("path", "/gzip/padded", "czxid", czxid("/gzip/padded")));
+        assertThat(console.failure("set-data", request)).contains("3 bytes after the gzip data");
+        request.putAll(Map.of("path", "/gzip/named", "czxid", czxid("/gzip/named")));
+        console.call("set-data", request);
+        byte[] stored = client.getData("/gzip/named", false, null);
+        assertThat(stored).startsWith(Arrays.copyOf(named, 15));
+        assertThat(new GZIPInputStream(new ByteArrayInputStream(stored))).hasContent("new");
+    }
+
+    @Test
+    void aclRefusesANewIdThatNoClientCanHave() throws Exception {
+        var acl = new ArrayList<>(OPEN_ACL_UNSAFE);
+        acl.add(new ACL(ZooDefs.Perms.READ, new Id("digest", "old:any")));
+        client.create("/ids", EMPTY, acl, CreateMode.PERSISTENT);
+        var request = new HashMap<String, Object>(Map.of("path", "/ids", "czxid", czxid("/ids"), "aversion", 0));
+        for (String id : List.of(
+                "digest:bob:secret",
+                "digest:bob:secretsecretsecretsecret",
+                "digest:bob:" + "0f".repeat(32),
+                "sasl:",
+                "sasl:bob ",
+                "x509:CN=bob, O=shop")) {
+            request.put("acl", List.of(entry(id)));
+            assertThat(console.failure("set-acl", request)).as(id).startsWith("USAGE").doesNotContain("secret");
+        }
+
+        String hashed = "digest:" + DigestAuthenticationProvider.generateDigest("bob:secret");
+        request.put(
+                "acl",
+                Stream.of(hashed, "digest:old:any", "x509:CN=bob,O=shop", "sasl:bob", "ip:10.0.0.0/8", "world:anyone")
+                        .map(ConsoleTest::entry)
+                        .toList());
+        assertThat(console.call("set-acl", request).get("aversion").asInt()).isEqualTo(1);
+    }
+
+    private static TreeBrowser.AclEntry entry(String id) {
+        String[] parts = id.split(":", 2);
+        return new TreeBrowser.AclEntry(parts[0], parts[1], "cdrwa");
+    }
+
+    @Test
+    void parentOfUniquelyNamedChildrenLeadsTheBusiestPaths() throws Exception {
+        createZnode(client, "/state", EMPTY);
+        try (var load = new ExampleApplication(ensemble.clientAddress(1))) {
+            load.repeat(Duration.ofMillis(8), () -> {
+                String child = "/state/" + UUID.randomUUID();
+                client.create(child, EMPTY, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                client.delete(child, -1);
+            });
+            await().atMost(InProcessEnsemble.LIMIT)
+                    .untilAsserted(() -> assertThat(console.call("load", Map.of())
+                                    .at("/sample/paths/0/path")
+                                    .asText())
+                            .isEqualTo("/state"));
+        }
     }
 
     @Test

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.admin.SessionsResponse.Session;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -17,19 +19,30 @@ class DerivedViewsTest {
         List<Session> sessions = IntStream.range(0, paths.length)
                 .mapToObj(i -> new Session(i + 1, 1, 30_000, 1, List.of(paths[i]), null))
                 .toList();
-        return Locks.find(sessions).stream()
-                .map(lock -> lock.path() + ids(lock.holders()) + ids(lock.waiters()))
-                .toList();
+        return new Locks(sessions)
+                .find(Set.of()).stream()
+                        .map(lock -> lock.path() + ids(lock.holders()) + ids(lock.waiters()))
+                        .toList();
     }
 
-    private static List<Long> ids(List<Session> sessions) {
-        return sessions.stream().map(Session::sessionId).toList();
+    private static List<Long> ids(List<Locks.Contender> contenders) {
+        return contenders.stream()
+                .map(each -> Objects.requireNonNull(each.session()).sessionId())
+                .toList();
     }
 
     @Test
     void lowestSequenceNumberHoldsALock() {
-        assertThat(locks("/a/_c_a-lock-0000000009", "/a/_c_z-lock-0000000002", "/hbase/master"))
-                .containsExactly("/a[2][1]", "/hbase/master[3][]");
+        assertThat(locks("/a/_c_a-lock-0000000009", "/a/_c_z-lock-0000000002")).containsExactly("/a[2][1]");
+    }
+
+    @Test
+    void semaphoreIsHeldByItsLeases() {
+        String id = "0123456789abcdef0123456789abcde";
+        assertThat(locks("/s/" + id + 1, "/s/" + id + 2, "/s-__lock__/" + id + "3__lock__0000000002"))
+                .containsExactly("/s[1, 2][3]");
+        assertThat(locks("/s/leases/_c_a-lease-0000000001", "/s/locks/_c_b-lock-0000000002"))
+                .containsExactly("/s[1][2]");
     }
 
     @Test
@@ -44,7 +57,16 @@ class DerivedViewsTest {
 
     @Test
     void otherEphemeralsAreNoLocks() {
-        assertThat(locks("/group/member_0000000001", "/blocks/b1", "/locks/leases/lease-0000000001"))
+        assertThat(locks(
+                        "/group/member_0000000001",
+                        "/blocks/b1",
+                        "/dhcp/leases/lease-0000000001",
+                        "/services/clock-service",
+                        "/services/clock-service/clock-0000000001",
+                        "/cluster/masters/n_0000000001",
+                        "/brokers/ids/webmaster-01",
+                        "/doors/door-lock-0000000001",
+                        "/barrier/0123456789abcdef0123456789abcdef"))
                 .isEmpty();
     }
 
@@ -72,5 +94,17 @@ class DerivedViewsTest {
 
         byte[] damaged = Arrays.copyOf(zipped, 40);
         assertThat(Objects.requireNonNull(Value.of(damaged)).content()).isEqualTo(damaged);
+    }
+
+    @Test
+    void gzipCountsTheBytesAfterItsLastIntactMember() {
+        byte[] one = Value.gzip(new byte[] {1});
+        byte[] two = ByteBuffer.allocate(2 * one.length).put(one).put(one).array();
+        for (int length = one.length; length <= two.length + 30; length++) {
+            Value value = Objects.requireNonNull(Value.of(Arrays.copyOf(two, length)));
+            int members = value.content().length;
+            assertThat(members).isEqualTo(length < two.length ? 1 : 2);
+            assertThat(value.trailingBytes()).isEqualTo(length - members * one.length);
+        }
     }
 }

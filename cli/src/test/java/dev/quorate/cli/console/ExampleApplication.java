@@ -39,6 +39,7 @@ final class ExampleApplication implements AutoCloseable {
             {"database":{"host":"pg-%s.internal","port":5432,"poolSize":%d},"timeoutMs":2500,\
             "features":["gift-cards","express-checkout"],"accountId":9007199254740993,"debug":false}""";
     private static final String REPORT = "/reports/daily";
+    private static final String LONG_LOCK = "/locks/warehouse/nightly-reconciliation/eu-west-1a/orders-and-returns";
     private static final int OPS_PER_MULTI = 5000;
 
     private final String servers;
@@ -119,7 +120,7 @@ final class ExampleApplication implements AutoCloseable {
         ZooKeeper client = connect(MARKUP);
         createZnode(client, "/markup/" + MARKUP, (MARKUP + "<script>alert(2)</script>").getBytes(UTF_8));
         createZnode(client, "/reordered/a\u202etxt.exe", "one\u202etwo\nthree".getBytes(UTF_8));
-        client.create("/markup/" + MARKUP + "-lock", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL);
+        client.create("/markup/" + MARKUP + "/_c_1-lock-", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
     }
 
     /** Starts the services, which register and queue for locks, and the clients that cause the load. */
@@ -142,6 +143,10 @@ final class ExampleApplication implements AutoCloseable {
                         Duration.ofMillis(250L * instance),
                         () -> client.getData("/services/" + service + "/config", event -> {}, null));
             }
+        }
+        createZnode(connect("loader"), LONG_LOCK, new byte[0]);
+        for (String user : List.of("nightly-reconciliation-job", "nightly-reconciliation-job-of-the-warehouse-in-eu-west-1a")) {
+            connect(user).create(LONG_LOCK + "/_c_1-lock-", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
         }
         ZooKeeper indexer = connect("indexer");
         createZnode(indexer, "/warehouse/offset", new byte[0]);
@@ -173,7 +178,7 @@ final class ExampleApplication implements AutoCloseable {
         });
     }
 
-    private void repeat(Duration pause, BackgroundLoad.Work step) {
+    void repeat(Duration pause, BackgroundLoad.Work step) {
         var unused = workers.submit(() -> {
             while (true) {
                 try {

@@ -61,7 +61,12 @@ const pathsTable = ({ sample }) => [
         [{ title: 'Path' }, ...RATE_COLUMNS],
         sample.paths.map((each) => el('tr', el('td', pathLink(each.path)), rateCells(each, sample))),
       ),
-  sample.approximate && el('footer', 'There are so many paths that these rates may be too low.'),
+  sample.paths.length > 0 &&
+    el(
+      'footer',
+      'A parent includes load that is spread over ten or more children. ',
+      sample.approximate && 'There are so many paths that these rates may be too low.',
+    ),
 ];
 
 /** @param {Task<Load>} load @param {VNodeChild} controls */

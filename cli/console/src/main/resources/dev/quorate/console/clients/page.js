@@ -35,7 +35,7 @@ export const clientsPage = component([], () => {
   /** @param {string} tab */
   function content(tab) {
     if (tab === 'slow') return polled(slow, (result) => slowTable(result, filter()));
-    if (tab === 'locks') return polled(sessions, (result) => locksTable(result.locks, filter()));
+    if (tab === 'locks') return polled(sessions, (result) => locksTable(result, filter()));
     return polled(sessions, (page) =>
       sessionsTable({
         page,

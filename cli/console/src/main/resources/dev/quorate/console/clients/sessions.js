@@ -5,8 +5,8 @@ import { address } from '../core/router.js';
 import { duration, NONE, number } from '../logic/format.js';
 import { badge, clientName, expandableRow, pager, pathLink, sessionLink, table } from '../widgets/controls.js';
 import { icon } from '../widgets/icons.js';
-import { blank } from '../widgets/states.js';
-/** @import { Client, Lock, SessionOrder, SessionRow, Sessions } from '../core/types.js' */
+import { blank, notice } from '../widgets/states.js';
+/** @import { Client, Contender, SessionOrder, SessionRow, Sessions } from '../core/types.js' */
 
 /** @typedef {{ page: Sessions, order: SessionOrder, onOrder: (order: SessionOrder) => unknown, onOffset: (offset: number) => unknown }} SessionsProps */
 
@@ -77,7 +77,7 @@ export const sessionsTable = component(
           details: () => details(row),
         },
         el('td.mono', id),
-        el('td', who(row.client)),
+        el('td', el('.remarked', who(row.client))),
         el('td.numeric', row.member),
         el('td.numeric', duration(row.timeoutMs)),
         el('td.numeric', { class: { faint: !row.ephemerals } }, number(row.ephemerals)),
@@ -115,38 +115,43 @@ export const sessionsTable = component(
   },
 );
 
-/** @param {Client} client */
-const contender = (client) => el('li', sessionLink(client.sessionId), who(client));
+/** @param {Contender} contender */
+const contender = ({ path, client }) =>
+  client
+    ? el('li', sessionLink(client.sessionId), who(client))
+    : el('li', badge('no listed session', 'warn', 'A lock that is not ephemeral outlives its session'), pathLink(path));
 
-/** @param {Lock[]} locks @param {string} filter */
-export const locksTable = (locks, filter) => [
+/** @param {Contender[]} first @param {number} total */
+const contenders = (first, total) =>
+  el(
+    'td',
+    el(
+      'ul.contenders',
+      first.map(contender),
+      total === 0 && el('li.muted', 'No session'),
+      total > first.length && el('li.muted', `and ${number(total - first.length)} more`),
+    ),
+  );
+
+/** @param {Sessions} result @param {string} filter */
+export const locksTable = ({ locks, unchecked }, filter) => [
+  unchecked.length > 0 &&
+    notice(
+      'warn',
+      el('b', 'A semaphore or a holder of kazoo may be missing. '),
+      `The console could not check some znodes, such as ${unchecked.join(', ')}. Its login must be able to read them.`,
+    ),
   locks.length === 0
-    ? blank('lock', filter ? 'No lock matches' : 'No locks', 'No session holds a lock, or leads an election.')
+    ? blank('lock', filter ? 'No lock matches' : 'No locks', 'No session holds a lock of Curator or kazoo.')
     : table(
         [
-          { title: 'Lock or election' },
+          { title: 'Lock, semaphore or election' },
           { title: 'Held by', width: '34%' },
           { title: 'Waiting, in order', width: '36%' },
         ],
-        locks.map(({ path, holders, waiters, waiting }) =>
-          el(
-            'tr.tall',
-            el('td', pathLink(path)),
-            el('td', el('ul.contenders', holders.map(contender))),
-            el(
-              'td',
-              el(
-                'ul.contenders',
-                waiters.map(contender),
-                waiting === 0 && el('li.muted', 'No session'),
-                waiting > waiters.length && el('li.muted', `and ${number(waiting - waiters.length)} more`),
-              ),
-            ),
-          ),
+        locks.map(({ path, holders, holding, waiters, waiting }) =>
+          el('tr.tall', el('td', pathLink(path)), contenders(holders, holding), contenders(waiters, waiting)),
         ),
       ),
-  el(
-    'footer',
-    'Locks are recognized by the names that Curator, kazoo and similar recipes give their ephemeral znodes.',
-  ),
+  el('footer', 'Locks are recognized by the names that the recipes of Curator and kazoo give their ephemeral znodes.'),
 ];

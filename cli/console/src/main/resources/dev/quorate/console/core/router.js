@@ -15,7 +15,20 @@ function parse() {
 }
 
 export const route = shallowRef(parse());
-addEventListener('popstate', () => (route.value = parse()));
+/** Without the fragment, which has a token at first. */
+const currentUrl = () => location.pathname + location.search;
+let shownUrl = currentUrl();
+let mayLeave = () => true;
+
+/** Lets a check keep the page when the user presses Back or Forward. @param {() => boolean} check */
+export const guardHistory = (check) => (mayLeave = check);
+
+function show() {
+  shownUrl = currentUrl();
+  route.value = parse();
+}
+
+addEventListener('popstate', () => (mayLeave() ? show() : history.pushState(null, '', shownUrl)));
 
 /** @param {PageName} page @param {string} [path] @param {Query} [query] */
 export function address(page, path = '/', query = {}) {
@@ -27,7 +40,7 @@ export function address(page, path = '/', query = {}) {
 /** @param {string} url @param {boolean} [replace] Whether the Back button skips the current address. */
 export function go(url, replace = false) {
   history[replace ? 'replaceState' : 'pushState'](null, '', url);
-  route.value = parse();
+  show();
 }
 
 /** Changes options of the current page. @param {Query} changes */

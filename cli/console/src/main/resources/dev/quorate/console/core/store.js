@@ -1,5 +1,5 @@
 // The state that all pages share.
-import { ref, shallowRef, watchEffect } from '/lib/vue.js';
+import { reactive, ref, shallowRef, watchEffect } from '/lib/vue.js';
 import { call } from './api.js';
 /** @import { CallOptions } from './api.js' */
 /** @import { About, Overview } from './types.js' */
@@ -10,6 +10,8 @@ const THEME = 'quorate.theme';
 export const about = shallowRef(/** @type {About | null} */ (null));
 export const overview = shallowRef(/** @type {Overview | null} */ (null));
 export const toast = ref('');
+/** The outcomes of writes whose dialog is gone, by job. Each stays until the user dismisses it. */
+export const warnings = reactive(/** @type {Map<string, string>} */ (new Map()));
 export const dark = ref(
   (localStorage.getItem(THEME) ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : '')) === 'dark',
 );

@@ -1,7 +1,7 @@
 // Makes the state of a call reactive: running, progress, result and failure.
-import { onScopeDispose, shallowReactive, watch } from '/lib/vue.js';
+import { onScopeDispose, ref, shallowReactive, watch } from '/lib/vue.js';
 import { call, CallError } from './api.js';
-import { announce } from './store.js';
+import { warnings } from './store.js';
 /** @import { CallOptions } from './api.js' */
 /** @import { Failure, Progress } from './types.js' */
 
@@ -60,28 +60,56 @@ export function useTask(work, stop) {
 }
 
 /**
- * Returns a task of many writes. Cancelling it asks the server to stop, and its failure then says how far it has come.
- * If the component is gone by then, as after the browser's Back, that is announced.
+ * Returns a task that writes. If its component goes away first, a warning says what may have happened, and `run`
+ * resolves to null.
  * @template T
- * @param {(job: string, options: CallOptions) => Promise<T>} work
+ * @param {() => string} subject Such as "The write to /a".
+ * @param {(options: CallOptions, job: string) => Promise<T>} work
+ * @param {boolean} [stoppable] Whether cancelling asks the server to stop, whose failure then says how far it has come.
  */
-export function useWrites(work) {
+export function useWrite(subject, work, stoppable = false) {
   const job = crypto.randomUUID();
+  const uncertain = () => `${subject()} may be applied${stoppable ? ' in part' : ''}`;
   let disposed = false;
-  onScopeDispose(() => (disposed = true));
-  /** @type {Task<T>} */
-  const task = useTask(
-    (options) =>
-      work(job, options).catch((failure) => {
-        if (disposed) announce(failure.message);
-        throw failure;
-      }),
-    async () => {
-      // The server may not have begun yet.
-      while (task.running && !(await call('stop', { job }).catch(() => true)));
-    },
-  );
+  async function stop() {
+    // The server may not have begun yet.
+    while (task.running && !(await call('stop', { job }).catch(() => true)));
+  }
+  /** @param {Failure} failure @returns {never} */
+  function onFailure(failure) {
+    if (failure.code === 'STOPPED') throw new CallError('OUTCOME_UNKNOWN', `${failure.message}. ${uncertain()}`);
+    if (disposed && stoppable) warnings.set(job, `${subject()} has ended. ${failure.message}`);
+    throw failure;
+  }
+  /** @param {T} result */
+  function onResult(result) {
+    if (disposed) warnings.set(job, `${subject()} is applied, although its dialog was closed`);
+    return disposed ? null : result;
+  }
+  /** @type {Task<T | null>} */
+  const task = useTask((options) => work(options, job).then(onResult, onFailure), stoppable ? stop : undefined);
+  onScopeDispose(() => {
+    disposed = true;
+    if (task.running) warnings.set(job, `${uncertain()}, because it was already sent. Check the result`);
+  });
   return task;
+}
+
+const SETTLE_MS = 1000;
+
+/**
+ * Returns a flag that is set for a moment whenever the source changes to something, so that a repeated click does not
+ * confirm what the user has not seen.
+ * @param {() => unknown} source
+ */
+export function useJustChanged(source) {
+  const changed = ref(false);
+  watch(source, (value, _, onCleanup) => {
+    changed.value = Boolean(value);
+    const timer = setTimeout(() => (changed.value = false), SETTLE_MS);
+    onCleanup(() => clearTimeout(timer));
+  });
+  return changed;
 }
 
 /**

@@ -121,7 +121,7 @@ export type Stat = {
   numChildren: number;
 };
 /** The content is in Base64. */
-export type Value = { content: string; storedBytes: number; gzip: boolean; cut: boolean };
+export type Value = { content: string; storedBytes: number; gzip: boolean; trailingBytes: number; cut: boolean };
 export type AclEntry = { scheme: string; id: string; permissions: string };
 export type Znode = { stat: Stat; acl: AclEntry[]; readable: boolean; value: Value | null };
 export type Page = { total: number; matches: number; offset: number; pageSize: number };
@@ -176,8 +176,9 @@ export type SessionRow = {
   ephemeralPaths: string[];
   watchedPaths: string[];
 };
-export type Lock = { path: string; holders: Client[]; waiters: Client[]; waiting: number };
-export type Sessions = Page & { rows: SessionRow[]; locks: Lock[]; remarks: string[] };
+export type Contender = { path: string; client: Client | null };
+export type Lock = { path: string; holders: Contender[]; holding: number; waiters: Contender[]; waiting: number };
+export type Sessions = Page & { rows: SessionRow[]; locks: Lock[]; unchecked: string[]; remarks: string[] };
 export type Counts = { reads: number; writes: number };
 export type Load = {
   sample: Counts & {

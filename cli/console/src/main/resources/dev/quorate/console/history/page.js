@@ -135,7 +135,7 @@ export const historyPage = component([], () => {
       },
       el('td', timestamp(change.timeMs)),
       el('td', badge(label, tone)),
-      el('td', pathLink(change.path), el('span.remark', remark(change))),
+      el('td', el('.remarked', pathLink(change.path), el('span.remark', remark(change)))),
       el('td', client ? clientName(identities, client) : el('span.muted', 'The ensemble')),
       el('td', session !== '0x0' && sessionLink(session)),
       el('td.mono.muted', change.zxid),

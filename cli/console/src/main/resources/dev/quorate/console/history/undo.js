@@ -3,7 +3,7 @@ import { ref, watch } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { about, announce } from '../core/store.js';
-import { useTask, useWrites } from '../core/task.js';
+import { useJustChanged, useTask, useWrite } from '../core/task.js';
 import { count, dateTime, number } from '../logic/format.js';
 import { lineage } from '../logic/paths.js';
 import { badge, checkbox, expandableRow, select, table } from '../widgets/controls.js';
@@ -24,13 +24,17 @@ export const undoDialog = component(
     const overwrite = ref(!change.kind.startsWith('DELETE'));
     const open = ref(change.path);
     const preview = useTask((options) => call('preview-undo', { path: path.value, zxid }, options));
-    const undo = useWrites((job, options) =>
-      call(
-        'undo',
-        { path: path.value, zxid, overwrite: overwrite.value, fingerprint: preview.result?.fingerprint ?? '', job },
-        options,
-      ),
+    const undo = useWrite(
+      () => `The undo of ${path.value}`,
+      (options, job) =>
+        call(
+          'undo',
+          { path: path.value, zxid, overwrite: overwrite.value, fingerprint: preview.result?.fingerprint ?? '', job },
+          options,
+        ),
+      true,
     );
+    const justRevised = useJustChanged(() => undo.failure && preview.result);
     watch(path, preview.restart, { immediate: true });
 
     async function run() {
@@ -39,7 +43,7 @@ export const undoDialog = component(
         announce(`Restored ${count(done.created + done.overwritten, 'znode')}`);
         onDone();
         onClose();
-      } else {
+      } else if (undo.failure) {
         preview.restart();
       }
     }
@@ -119,23 +123,28 @@ export const undoDialog = component(
         label: znodes ? `Restore ${count(znodes, 'znode')}` : 'Restore',
         run,
         danger: overwrite.value,
+        revised: Boolean(undo.failure),
         // After a failure, sequence counters may remain although no znode does.
-        disabled: !(znodes || (counts && undo.failure)) || undo.running || !about.value?.allowWrites,
+        disabled: !(znodes || (counts && undo.failure)) || justRevised.value || !about.value?.allowWrites,
       };
       return dialog(
-        { title, onClose, writes: undo, action },
+        { title, onClose, writing: undo.running, stop: undo.cancel, action },
         el(
-          'label.row',
-          'Subtree',
-          select(
+          'fieldset',
+          { disabled: undo.running },
+          el(
+            'label.row',
             'Subtree',
-            lineage(change.path)
-              .reverse()
-              .map((each) => [each, each]),
-            path.value,
-            (next) => (path.value = next),
+            select(
+              'Subtree',
+              lineage(change.path)
+                .reverse()
+                .map((each) => [each, each]),
+              path.value,
+              (next) => (path.value = next),
+            ),
+            el('span.muted', `as of zxid ${zxid}`),
           ),
-          el('span.muted', `as of zxid ${zxid}`),
         ),
         undo.running ? progress(undo) : [failureNotice(undo.failure), awaited(preview, effects)],
       );

@@ -1,4 +1,5 @@
 // Compares two lists of lines.
+import { escape } from './format.js';
 
 /** Bounds the time and the memory of the comparison. Beyond it, the differing middle is replaced as a whole. */
 const MAX_CELLS = 4_000_000;
@@ -47,6 +48,35 @@ function align(a, b) {
     }
   }
   return [...lines, ...marked('removed', a.slice(i)), ...marked('added', b.slice(j))];
+}
+
+const UNSEEN = /[\s\p{Cc}\p{Default_Ignorable_Code_Point}]/gu;
+
+/** @param {string} text */
+const look = (text) => text.normalize().replace(UNSEEN, '');
+
+/** @param {string} text */
+const spelledOut = (text) =>
+  text
+    .replace(UNSEEN, (char) => ({ ' ': '·', '\t': '→', '\r': '\\r' })[char] ?? escape(char))
+    .replace(/\p{M}/gu, escape);
+
+/**
+ * Shows the carriage returns of changed lines, and all invisible characters where a removed and an added line look alike.
+ * @param {Line[]} lines @returns {Line[]}
+ */
+export function distinguishable(lines) {
+  /** @param {Line['kind']} kind */
+  const byLook = (kind) => new Map(lines.filter((line) => line.kind === kind).map(({ text }) => [look(text), text]));
+  const [removed, added] = [byLook('removed'), byLook('added')];
+  /** @param {string | undefined} text */
+  const withoutReturn = (text) => text?.replaceAll('\r', '');
+  return lines.map(({ kind, text }) => {
+    if (kind === 'same') return { kind, text };
+    const twin = withoutReturn((kind === 'added' ? removed : added).get(look(text)));
+    const alike = twin !== undefined && twin !== withoutReturn(text);
+    return { kind, text: alike ? spelledOut(text) : text.replaceAll('\r', '\\r') };
+  });
 }
 
 /** Replaces each run of lines that are far from any change with one gap. @param {Line[]} lines */

@@ -50,13 +50,33 @@ export const time = (timeMs) =>
 /** Ends a message of the server with a full stop. @param {string} message */
 export const sentence = (message) => (/[.?!]$/.test(message) ? message : `${message}.`);
 
+/** @param {string} char */
+export function escape(char) {
+  const hex = (char.codePointAt(0) ?? 0).toString(16);
+  return char < '\x80' ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`;
+}
+
+const MISLEADING = /(?![\n\t])[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+
 /**
  * Escapes control characters and those that reorder text, as the command-line tool does. Messages keep their lines.
  * @param {string} text
  */
-export const visible = (text) =>
-  text.replace(/[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu, (char) => {
-    if (char === '\n' || char === '\t') return char;
-    const hex = char.charCodeAt(0).toString(16);
-    return char < '\x80' ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`;
+export const visible = (text) => text.replace(MISLEADING, escape);
+
+/**
+ * Reverses `visible` for an edited text. Only characters of the original return, so a typed backslash stays one.
+ * @param {string} edited @param {string} original
+ */
+export const fromVisible = (edited, original) =>
+  (original.match(MISLEADING) ?? []).reduce((text, char) => text.replaceAll(escape(char), char), edited);
+
+/** Unlike toLowerCase, this keeps each character's position. @param {string} text */
+const foldCase = (text) =>
+  text.replace(/[A-Z]|[^\0-\x7f]/gu, (char) => {
+    const upper = char.toUpperCase();
+    return (upper.length === char.length ? upper : char).toLowerCase().slice(0, char.length);
   });
+
+/** Returns the last position of a text in any case, or -1. @param {string} text @param {string} wanted */
+export const lastIndexInAnyCase = (text, wanted) => foldCase(text).lastIndexOf(foldCase(wanted));

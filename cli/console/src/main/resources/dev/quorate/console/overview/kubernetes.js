@@ -60,7 +60,7 @@ export function kubernetesCards({ conditions, pods }) {
           { title: 'State', width: '25%' },
           { title: 'Image' },
           { title: 'Restarts', numeric: true, width: '76px' },
-          { title: 'Created', numeric: true, width: '104px' },
+          { title: 'Created', numeric: true, width: '116px' },
         ],
         pods.map((pod) =>
           el(

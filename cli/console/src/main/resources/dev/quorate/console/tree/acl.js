@@ -3,7 +3,7 @@ import { reactive } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { announce } from '../core/store.js';
-import { useTask } from '../core/task.js';
+import { useWrite } from '../core/task.js';
 import { button, checkbox, iconButton, input, select } from '../widgets/controls.js';
 import { dialog } from '../widgets/dialog.js';
 import { failureNotice, notice } from '../widgets/states.js';
@@ -56,12 +56,25 @@ function entryRow(entry, onRemove) {
   );
 }
 
+/** Warns if the console's user may be unable to take the change back. @param {AclEntry[]} acl */
+function adminNotice(acl) {
+  const admins = acl.filter((entry) => entry.permissions.includes('a'));
+  if (admins.length === 0)
+    return notice('warn', 'Without an admin entry, only the superuser can change this ACL again.');
+  const names = admins.map(({ scheme, id }) => `${scheme}:${scheme === 'digest' ? id.split(':')[0] : id}`);
+  return (
+    !admins.some(({ scheme }) => scheme === 'world' || scheme === 'auth') &&
+    notice('warn', `Only the superuser and ${names.join(', ')} can change this ACL again.`)
+  );
+}
+
 export const aclDialog = component(
   ['path', 'znode', 'onClose'],
   (/** @type {EditProps} */ { path, znode, onClose }) => {
     const acl = reactive(znode.acl.map((entry) => ({ ...entry })));
-    const save = useTask((options) =>
-      call('set-acl', { path, czxid: znode.stat.czxid, aversion: znode.stat.aversion, acl }, options),
+    const save = useWrite(
+      () => `The write to the ACL of ${path}`,
+      (options) => call('set-acl', { path, czxid: znode.stat.czxid, aversion: znode.stat.aversion, acl }, options),
     );
     async function run() {
       if (await save.run()) {
@@ -76,18 +89,22 @@ export const aclDialog = component(
           title: `Set the ACL of ${path}`,
           edited: changed,
           onClose,
-          action: { label: 'Set ACL', run, disabled: !changed || acl.length === 0 || save.running },
+          writing: save.running,
+          action: { label: 'Set ACL', run, disabled: !changed || acl.length === 0 },
         },
-        acl.map((entry, i) => entryRow(entry, () => acl.splice(i, 1))),
         el(
-          'div',
-          button('Add an entry', () => acl.push({ scheme: 'sasl', id: '', permissions: 'r' }), { icon: 'plus' }),
+          'fieldset.stack',
+          { disabled: save.running },
+          acl.map((entry, i) => entryRow(entry, () => acl.splice(i, 1))),
+          el(
+            'div',
+            button('Add an entry', () => acl.push({ scheme: 'sasl', id: '', permissions: 'r' }), { icon: 'plus' }),
+          ),
         ),
         changed && linesDiff(lines(znode.acl), lines(acl)),
-        !acl.some((entry) => entry.permissions.includes('a')) &&
-          notice('warn', 'Without an admin entry, only the superuser can change this ACL again.'),
+        adminNotice(acl),
         save.failure?.code === 'CONFLICT'
-          ? notice('bad', 'Not saved: another client has changed this ACL. Close the dialog to see it.')
+          ? notice('bad', 'Not saved: the ACL has changed since this dialog opened. Close the dialog to see it.')
           : failureNotice(save.failure),
         el('p.muted', 'The ACL applies to this znode only. Its children keep their own.'),
       );

@@ -4,7 +4,7 @@ import { call } from '../core/api.js';
 import { component, el, valueOf } from '../core/dom.js';
 import { address, go } from '../core/router.js';
 import { announce } from '../core/store.js';
-import { useTask, useWrites } from '../core/task.js';
+import { useJustChanged, useTask, useWrite } from '../core/task.js';
 import { CARRIAGE_RETURN, fromEditable, indented, isJson, toBase64, toEditable } from '../logic/data.js';
 import { bytes, count } from '../logic/format.js';
 import { childOf, parentOf } from '../logic/paths.js';
@@ -18,12 +18,12 @@ import { bytesOf, valueDiff } from '../widgets/value.js';
 
 const OPEN_ACL = [{ scheme: 'world', id: 'anyone', permissions: 'cdrwa' }];
 
-/** @param {import('/lib/vue.js').Ref<string>} text @param {boolean} autofocus */
-const editor = (text, autofocus) =>
+/** @param {import('/lib/vue.js').Ref<string>} text @param {{ autofocus?: boolean, readonly: boolean }} attributes */
+const editor = (text, attributes) =>
   el('textarea', {
     'aria-label': 'Data',
     value: text.value,
-    autofocus,
+    ...attributes,
     spellcheck: false,
     rows: 12,
     onInput: (/** @type {Event} */ event) => (text.value = valueOf(event)),
@@ -35,14 +35,17 @@ export const createDialog = component(
     const name = ref('');
     const text = ref('');
     const inherit = ref(true);
-    const create = useTask((options) => {
-      const content = toBase64(new TextEncoder().encode(text.value));
-      return call(
-        'create',
-        { path: childOf(path, name.value), content, acl: inherit.value ? znode.acl : OPEN_ACL },
-        options,
-      );
-    });
+    const create = useWrite(
+      () => `The write to ${childOf(path, name.value)}`,
+      (options) => {
+        const content = toBase64(new TextEncoder().encode(text.value));
+        return call(
+          'create',
+          { path: childOf(path, name.value), content, acl: inherit.value ? znode.acl : OPEN_ACL },
+          options,
+        );
+      },
+    );
     async function run() {
       const created = await create.run();
       if (created) {
@@ -57,18 +60,27 @@ export const createDialog = component(
           title: `New child of ${path}`,
           edited: Boolean(name.value || text.value),
           onClose,
-          action: { label: 'Create', run, disabled: !name.value || create.running },
+          writing: create.running,
+          action: { label: 'Create', run, disabled: !name.value },
         },
         el(
           'label.field',
           'Name',
-          input('Name', name.value, (next) => (name.value = next), { autofocus: true, placeholder: '' }),
+          input('Name', name.value, (next) => (name.value = next), {
+            autofocus: true,
+            placeholder: '',
+            readonly: create.running,
+          }),
         ),
-        el('label.field', 'Data', editor(text, false)),
-        checkbox(
-          "Copy the parent's ACL. Otherwise every client has all permissions.",
-          inherit.value,
-          (next) => (inherit.value = next),
+        el('label.field', 'Data', editor(text, { readonly: create.running })),
+        el(
+          'fieldset',
+          { disabled: create.running },
+          checkbox(
+            "Copy the parent's ACL. Otherwise every client has all permissions.",
+            inherit.value,
+            (next) => (inherit.value = next),
+          ),
         ),
         failureNotice(create.failure),
       );
@@ -84,16 +96,22 @@ export const editDialog = component(
     const text = ref(original);
     /** The state that a save replaces. After a conflict, it is the other client's, which the dialog then shows. */
     const base = shallowRef(znode);
-    const save = useTask(async (options) => {
-      const { czxid, version } = base.value.stat;
-      const content = toBase64(fromEditable(text.value, encoding) ?? new Uint8Array());
-      return call('set-data', { path, czxid, version, content, gzip }, options).catch(async (failure) => {
-        const now = failure.code === 'CONFLICT' ? await call('znode', { path, knownMzxid: '' }, options) : base.value;
-        if (now.stat.mzxid === base.value.stat.mzxid) throw failure;
-        base.value = now;
-        return null;
-      });
-    });
+    const justRevised = useJustChanged(() => base.value);
+    const save = useWrite(
+      () => `The write to ${path}`,
+      async (options) => {
+        const { czxid, version } = base.value.stat;
+        const content = toBase64(fromEditable(text.value, encoding) ?? new Uint8Array());
+        return call('set-data', { path, czxid, version, content, gzip }, options).catch(async (failure) => {
+          const now = failure.code === 'CONFLICT' ? await call('znode', { path, knownMzxid: '' }, options) : base.value;
+          if (now.stat.mzxid === base.value.stat.mzxid) throw failure;
+          // An earlier attempt may have been applied without a response.
+          if (now.value?.content === content && now.value.gzip === gzip && !now.value.cut) return now.stat;
+          base.value = now;
+          return null;
+        });
+      },
+    );
     async function run() {
       const stat = await save.run();
       if (stat) {
@@ -110,7 +128,14 @@ export const editDialog = component(
           title: `Edit ${path}`,
           edited: text.value !== original,
           onClose,
-          action: { label, run, danger: conflict, disabled: invalid || save.running || text.value === original },
+          writing: save.running,
+          action: {
+            label,
+            run,
+            danger: conflict,
+            revised: conflict,
+            disabled: invalid || justRevised.value || text.value === original,
+          },
         },
         conflict && [
           notice(
@@ -120,7 +145,7 @@ export const editDialog = component(
           ),
           valueDiff({ before: znode.value, after: base.value.value }),
         ],
-        editor(text, true),
+        editor(text, { autofocus: true, readonly: save.running }),
         invalid && notice('warn', 'Expected pairs of hexadecimal digits.'),
         wasJson && !isJson(text.value) && notice('warn', 'The data was JSON, and this text is not.'),
         failureNotice(save.failure),
@@ -136,7 +161,7 @@ export const editDialog = component(
           isJson(text.value) &&
             el(
               '.tools',
-              button('Indent the JSON', () => (text.value = indented(text.value))),
+              button('Indent the JSON', () => (text.value = indented(text.value)), { disabled: save.running }),
             ),
         ),
       );
@@ -164,9 +189,12 @@ const affected = (preview) => [
 
 export const deleteDialog = component(['path', 'znode', 'onClose'], (/** @type {EditProps} */ { path, onClose }) => {
   const preview = useTask((options) => call('preview-delete', { path }, options));
-  const remove = useWrites((job, options) =>
-    call('delete', { path, newestCzxid: preview.result?.newestCzxid ?? '', job }, options),
+  const remove = useWrite(
+    () => `The delete of ${path}`,
+    (options, job) => call('delete', { path, newestCzxid: preview.result?.newestCzxid ?? '', job }, options),
+    true,
   );
+  const justRevised = useJustChanged(() => remove.failure && preview.result);
   preview.run();
   async function run() {
     const deleted = await remove.run();
@@ -174,7 +202,7 @@ export const deleteDialog = component(['path', 'znode', 'onClose'], (/** @type {
       announce(`Deleted ${count(deleted.znodes, 'znode')}`);
       onClose();
       go(address('tree', parentOf(path)));
-    } else {
+    } else if (remove.failure) {
       preview.restart();
     }
   }
@@ -184,8 +212,15 @@ export const deleteDialog = component(['path', 'znode', 'onClose'], (/** @type {
       {
         title: `Delete ${path}?`,
         onClose,
-        writes: remove,
-        action: { label, run, danger: true, disabled: !preview.result || remove.running },
+        writing: remove.running,
+        stop: remove.cancel,
+        action: {
+          label,
+          run,
+          danger: true,
+          revised: Boolean(remove.failure),
+          disabled: !preview.result || justRevised.value,
+        },
       },
       remove.running ? progress(remove) : [failureNotice(remove.failure), awaited(preview, affected)],
     );

@@ -136,11 +136,15 @@ const details = component(['path'], (/** @type {{ path: string }} */ { path }) =
 
   /** @param {Znode} shown */
   function dataTab(shown) {
-    const cut = shown.value?.cut;
+    const refusal = shown.value?.cut
+      ? 'Too large to edit here.'
+      : shown.value?.trailingBytes
+        ? 'An edit would drop the bytes after the gzip data.'
+        : null;
     const edit = writeButton('Edit', opener(editDialog, shown), {
       icon: 'edit',
-      disabled: cut,
-      title: cut ? 'Too large to edit here. Use quorate set.' : undefined,
+      disabled: refusal !== null,
+      title: refusal ? `${refusal} Use quorate set.` : undefined,
     });
     return [
       shown.readable

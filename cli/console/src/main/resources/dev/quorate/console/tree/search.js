@@ -4,7 +4,7 @@ import { call } from '../core/api.js';
 import { component, el, exact } from '../core/dom.js';
 import { address, route, setQuery } from '../core/router.js';
 import { useTask } from '../core/task.js';
-import { count } from '../logic/format.js';
+import { count, lastIndexInAnyCase } from '../logic/format.js';
 import { card, checkbox, form, input } from '../widgets/controls.js';
 import { awaited, blank, deniedNotice } from '../widgets/states.js';
 /** @import { VNodeChild } from '/lib/vue.js' */
@@ -12,7 +12,7 @@ import { awaited, blank, deniedNotice } from '../widgets/states.js';
 
 /** @param {string} text @param {string} wanted @param {(part: string) => VNodeChild} [show] */
 function marked(text, wanted, show = (part) => part) {
-  const at = text.toLowerCase().lastIndexOf(wanted.toLowerCase());
+  const at = lastIndexInAnyCase(text, wanted);
   return at < 0
     ? show(text)
     : [

@@ -3,7 +3,7 @@ import { isVNode } from '/lib/vue.js';
 import { el, valueOf } from '../core/dom.js';
 import { address } from '../core/router.js';
 import { about } from '../core/store.js';
-import { ago, number, time } from '../logic/format.js';
+import { ago, fromVisible, number, time, visible } from '../logic/format.js';
 import { sum } from '../logic/treemap.js';
 import { icon } from './icons.js';
 /** @import { VNodeChild } from '/lib/vue.js' */
@@ -61,10 +61,10 @@ export const input = (label, value, onInput, attributes) =>
   el('input', {
     'aria-label': label,
     placeholder: label,
-    value,
+    value: visible(value),
     spellcheck: false,
     autocomplete: 'off',
-    onInput: (/** @type {Event} */ event) => onInput(valueOf(event)),
+    onInput: (/** @type {Event} */ event) => onInput(fromVisible(valueOf(event), value)),
     ...attributes,
   });
 

@@ -2,7 +2,7 @@
 import { computed, ref } from '/lib/vue.js';
 import { component, el, exact } from '../core/dom.js';
 import { asText, comparableLines, fromBase64, hexDump, indented, isJson, jsonTokens } from '../logic/data.js';
-import { diff, withContext } from '../logic/diff.js';
+import { diff, distinguishable, withContext } from '../logic/diff.js';
 import { bytes, count } from '../logic/format.js';
 import { badge, card, choice, pager } from './controls.js';
 import { blank } from './states.js';
@@ -69,10 +69,13 @@ export const valueCard = component(
           props.tools,
         ],
         el('pre.data', { tabindex: 0 }, content.value),
-        (value.cut || paged) &&
+        (value.cut || value.trailingBytes > 0 || paged) &&
           el(
             'footer',
             value.cut && `Only the first ${bytes(size)} are shown. quorate get prints the whole value.`,
+            !value.cut &&
+              value.trailingBytes > 0 &&
+              `The gzip data is followed by ${count(value.trailingBytes, 'byte')}, so it cannot be edited here. quorate get prints the whole value.`,
             paged && pager(page, (next) => (hexOffset.value = next)),
           ),
       );
@@ -82,7 +85,7 @@ export const valueCard = component(
 
 /** @param {string[]} before @param {string[]} after @param {(line: string) => VNodeChild} [show] */
 export function linesDiff(before, after, show = (line) => line) {
-  const lines = withContext(diff(before, after));
+  const lines = withContext(distinguishable(diff(before, after)));
   if (lines.every((line) => line.kind === 'gap')) {
     return el('.diff', el('.gap', before.length ? 'No difference' : 'No data'));
   }
@@ -101,8 +104,13 @@ export const valueDiff = component(
   (/** @type {{ before: Value | null, after: Value | null }} */ props) => () => {
     const cut = Boolean(props.before?.cut || props.after?.cut);
     const [before = [], after = []] = comparableLines([bytesOf(props.before), bytesOf(props.after)], cut);
+    const sides = [props.before, props.after];
     return [
       linesDiff(before, after, exact),
+      sides.some((side) => side?.trailingBytes) && el('p.muted', 'The bytes after the gzip data are not compared.'),
+      sides.every((side) => side?.storedBytes) &&
+        props.before?.gzip !== props.after?.gzip &&
+        el('p.muted', props.after?.gzip ? 'Only the new value is compressed.' : 'Only the old value is compressed.'),
       cut && el('p.muted', 'The value is large, so only its start is compared.'),
     ];
   },

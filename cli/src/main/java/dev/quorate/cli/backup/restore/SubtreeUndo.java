@@ -44,7 +44,8 @@ public final class SubtreeUndo {
     private long changed;
     private long unchanged;
     private long ephemerals;
-    private long fingerprint;
+    private long missingHash;
+    private long changedHash;
 
     /** The start of a znode's data, which has {@code size} bytes in all. */
     public record Data(byte[] start, int size) {
@@ -154,6 +155,7 @@ public final class SubtreeUndo {
         void onData(int code, byte @Nullable [] data, Stat stat) throws KeeperException {
             if (Pipeline.isGone(code)) {
                 missing++;
+                missingHash = 31 * missingHash + path.hashCode();
                 list(true, null);
             } else if (Pipeline.isDenied(code)) {
                 unreadablePaths.add(path);
@@ -163,7 +165,7 @@ public final class SubtreeUndo {
                     ephemerals++;
                 } else if (otherAcl || !Arrays.equals(data, then.data())) {
                     changed++;
-                    fingerprint = 31 * (31 * fingerprint + stat.getMzxid()) + stat.getAversion();
+                    changedHash = 31 * (31 * changedHash + stat.getMzxid()) + stat.getAversion();
                     list(false, data);
                 } else {
                     unchanged++;
@@ -189,9 +191,9 @@ public final class SubtreeUndo {
                 .toList();
     }
 
-    /** Returns a value that changes when a client writes one of the znodes that differ. */
+    /** Returns a value that changes when a client writes one of the znodes that differ, or deletes another. */
     public String fingerprint() {
-        return Units.hex(fingerprint);
+        return Units.hex(missingHash) + "/" + Units.hex(changedHash);
     }
 
     /** Returns the first of the missing and changed znodes. */
@@ -199,13 +201,21 @@ public final class SubtreeUndo {
         return listed;
     }
 
-    /** Creates the missing znodes. It deletes nothing, so znodes that were created since stay. */
-    public SubtreeRestore.Result apply(boolean overwrite, Denials live) throws KeeperException, InterruptedException {
+    /**
+     * Creates the missing znodes. It deletes nothing, so znodes that were created since stay.
+     *
+     * @param previewed the {@link #fingerprint} of the comparison that the user has confirmed
+     */
+    public SubtreeRestore.Result apply(boolean overwrite, String previewed, Denials live) throws KeeperException, InterruptedException {
         String exposure = TenantExposure.ofCopy(past, top, top, live).orElse(null);
         if (exposure != null) {
             throw new CliException(
                     ExitCode.CONFLICT,
                     "Nothing was restored. The tenant is gone, so " + exposure + ". Create the tenant again first");
+        }
+        if (overwrite ? !previewed.equals(fingerprint()) : !previewed.startsWith(Units.hex(missingHash) + "/")) {
+            throw new CliException(
+                    ExitCode.CONFLICT, "Nothing was restored, because a client has written there since the preview");
         }
         return SubtreeRestore.prepare(past, client, live, top, top, overwrite, feedback)
                 .run();
