@@ -35,7 +35,8 @@ public final class RunningConsole implements AutoCloseable {
     }
 
     public JsonNode locks() throws IOException, InterruptedException {
-        return call("sessions", "{\"filter\":\"\",\"order\":\"NEWEST\",\"offset\":0}").required("locks");
+        return call("sessions", "{\"filter\":\"\",\"order\":\"NEWEST\",\"offset\":0}")
+                .required("locks");
     }
 
     private JsonNode call(String name, String request) throws IOException, InterruptedException {

@@ -24,8 +24,9 @@ final class AclIds {
                     "The id of the " + id.getScheme() + " entry is empty, or starts or ends with white space");
         }
         if (id.getScheme().equals("digest") && !isHash(name.substring(name.indexOf(':') + 1))) {
-            throw CliException.usage("A digest entry needs USER:HASH, not a password. The command"
-                    + " printf %s 'USER:PASSWORD' | openssl dgst -sha1 -binary | base64 prints the hash for the default SHA1");
+            throw CliException.usage(
+                    "A digest entry needs USER:HASH, not a password. The command"
+                            + " printf %s 'USER:PASSWORD' | openssl dgst -sha1 -binary | base64 prints the hash for the default SHA1");
         }
         if (id.getScheme().equals("x509") && !subject(name).equals(name)) {
             throw CliException.usage("The server compares subjects as text, so write this one as " + subject(name));

@@ -72,7 +72,14 @@ final class ClientCalls {
 
     /** @param unchecked some of the znodes that the console had to read to be sure of the locks, and could not */
     record Sessions(
-            int total, int matches, int offset, int pageSize, List<Row> rows, List<Lock> locks, List<String> unchecked, List<String> remarks) {}
+            int total,
+            int matches,
+            int offset,
+            int pageSize,
+            List<Row> rows,
+            List<Lock> locks,
+            List<String> unchecked,
+            List<String> remarks) {}
 
     /** @param clients those of the sample, by session id */
     record Load(LoadSample sample, Map<String, Client> clients, List<String> remarks) {}

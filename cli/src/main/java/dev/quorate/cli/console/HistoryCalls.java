@@ -137,7 +137,8 @@ final class HistoryCalls {
 
     Undone undo(Undo request, Feedback feedback) throws KeeperException, InterruptedException {
         SubtreeUndo undo = compare(request.path(), request.zxid(), feedback);
-        SubtreeRestore.Result result = undo.apply(request.overwrite(), request.fingerprint(), connections.currentDenials());
+        SubtreeRestore.Result result =
+                undo.apply(request.overwrite(), request.fingerprint(), connections.currentDenials());
         return new Undone(result.created(), result.overwritten());
     }
 

@@ -153,7 +153,8 @@ final class Locks {
     private static Lock lock(String path, List<Contender> queue) {
         Contender first = queue.getFirst();
         int holders = (int) queue.stream()
-                .takeWhile(each -> first.shared() ? each.shared() : each.sequence().equals(first.sequence()))
+                .takeWhile(
+                        each -> first.shared() ? each.shared() : each.sequence().equals(first.sequence()))
                 .count();
         return new Lock(path, queue.subList(0, first.shared() ? holders : 1), queue.subList(holders, queue.size()));
     }

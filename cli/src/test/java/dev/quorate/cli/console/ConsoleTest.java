@@ -317,7 +317,10 @@ class ConsoleTest {
                 "sasl:bob ",
                 "x509:CN=bob, O=shop")) {
             request.put("acl", List.of(entry(id)));
-            assertThat(console.failure("set-acl", request)).as(id).startsWith("USAGE").doesNotContain("secret");
+            assertThat(console.failure("set-acl", request))
+                    .as(id)
+                    .startsWith("USAGE")
+                    .doesNotContain("secret");
         }
 
         String hashed = "digest:" + DigestAuthenticationProvider.generateDigest("bob:secret");

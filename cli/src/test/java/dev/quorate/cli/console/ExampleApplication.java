@@ -145,7 +145,8 @@ final class ExampleApplication implements AutoCloseable {
             }
         }
         createZnode(connect("loader"), LONG_LOCK, new byte[0]);
-        for (String user : List.of("nightly-reconciliation-job", "nightly-reconciliation-job-of-the-warehouse-in-eu-west-1a")) {
+        for (String user :
+                List.of("nightly-reconciliation-job", "nightly-reconciliation-job-of-the-warehouse-in-eu-west-1a")) {
             connect(user).create(LONG_LOCK + "/_c_1-lock-", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
         }
         ZooKeeper indexer = connect("indexer");

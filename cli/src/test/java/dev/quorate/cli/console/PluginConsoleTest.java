@@ -45,7 +45,8 @@ class PluginConsoleTest {
     }
 
     private JsonNode overview() throws IOException, InterruptedException {
-        try (var console = new RunningConsole(new Cli().asPlugin().start("ui", "zk", "--kubeconfig=" + kubernetes.kubeconfig))) {
+        try (var console =
+                new RunningConsole(new Cli().asPlugin().start("ui", "zk", "--kubeconfig=" + kubernetes.kubeconfig))) {
             return console.call("overview", Map.of("timeMs", 0));
         }
     }

@@ -216,7 +216,8 @@ class ConsoleLocksTest {
     private static List<String> users(JsonNode contenders) {
         return contenders
                 .valueStream()
-                .map(each -> each.at("/client/identities/0").asText("no session").replace("digest:", ""))
+                .map(each ->
+                        each.at("/client/identities/0").asText("no session").replace("digest:", ""))
                 .toList();
     }
 }

@@ -206,7 +206,8 @@ public final class SubtreeUndo {
      *
      * @param previewed the {@link #fingerprint} of the comparison that the user has confirmed
      */
-    public SubtreeRestore.Result apply(boolean overwrite, String previewed, Denials live) throws KeeperException, InterruptedException {
+    public SubtreeRestore.Result apply(boolean overwrite, String previewed, Denials live)
+            throws KeeperException, InterruptedException {
         String exposure = TenantExposure.ofCopy(past, top, top, live).orElse(null);
         if (exposure != null) {
             throw new CliException(
