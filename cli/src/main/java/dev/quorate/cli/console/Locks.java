@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -162,8 +163,7 @@ final class Locks {
     /** The first waiter has already created the last lease. It keeps the mutex until few enough leases remain. */
     private static Lock curatorSemaphore(String path, List<Contender> leases, List<Contender> waiters) {
         boolean pending = !waiters.isEmpty()
-                && waiters.getFirst().session() instanceof Session first
-                && first.equals(leases.getLast().session());
+                && Objects.equals(waiters.getFirst().session(), leases.getLast().session());
         return new Lock(path, pending ? leases.subList(0, leases.size() - 1) : leases, waiters);
     }
 
