@@ -168,6 +168,7 @@ rules:
   - "networkpolicies"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "patch"
   - "delete"

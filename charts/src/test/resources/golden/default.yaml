@@ -481,6 +481,7 @@ rules:
   - "networkpolicies"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "patch"
   - "delete"

@@ -1080,6 +1080,7 @@ rules:
   - "networkpolicies"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "patch"
   - "delete"
@@ -1348,6 +1349,7 @@ rules:
   - "networkpolicies"
   verbs:
   - "get"
+  - "list"
   - "create"
   - "patch"
   - "delete"

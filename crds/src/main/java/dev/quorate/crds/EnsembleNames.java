@@ -16,6 +16,12 @@ public final class EnsembleNames {
     /** On Ensembles: the ids of members to replace, such as {@code 2} or {@code 2,3}. */
     public static final String REPLACE_ANNOTATION = "quorate.dev/replace";
 
+    /**
+     * On Ensembles: further namespaces that the {@link #defaultNetworkPolicy} admits, such as {@code shop,search}. With
+     * {@code *} among them, the Ensemble has no such policy.
+     */
+    public static final String CLIENT_NAMESPACES_ANNOTATION = "quorate.dev/client-namespaces";
+
     /** On Pods: {@code https} if the member's admin port requires it. */
     public static final String ADMIN_SCHEME_ANNOTATION = "quorate.dev/admin-scheme";
 
@@ -41,6 +47,11 @@ public final class EnsembleNames {
     /** Returns the Service for clients, which selects the Ready members. */
     public static String clientService(String ensemble) {
         return ensemble + "-client";
+    }
+
+    /** Returns the NetworkPolicy of an Ensemble whose spec does not say who may connect. */
+    public static String defaultNetworkPolicy(String ensemble) {
+        return ensemble + "-default-ingress";
     }
 
     /** Returns the Secret that tells applications how to connect. */

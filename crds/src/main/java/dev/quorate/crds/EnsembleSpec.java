@@ -149,7 +149,8 @@ public record EnsembleSpec(
 
         @JsonPropertyDescription("Encrypts the connections of members, clients and the operator. An empty value ({}) "
                 + "requires TLS on every port, with certificates from a CA that the operator runs. A running "
-                + "ensemble switches TLS on or off in up to four rolling updates.")
+                + "ensemble switches TLS on or off in up to four rolling updates. If omitted, a new Ensemble "
+                + "requires TLS on the peer and admin ports.")
         @Nullable
         @ValidationRule(
                 value = "!(has(self.secretName) && has(self.issuerRef))",
@@ -161,7 +162,8 @@ public record EnsembleSpec(
         TlsSpec tls,
 
         @JsonPropertyDescription("Creates a NetworkPolicy that blocks all connections to the members except the "
-                + "listed ones and those that the ensemble itself needs. If omitted, there is no policy.")
+                + "listed ones and those that the ensemble itself needs. If omitted, a new Ensemble admits clients from its own "
+                + "namespace and its tenants'. See status.access.")
         @Nullable
         NetworkPolicySpec networkPolicy,
 

@@ -95,7 +95,10 @@ public record EnsembleStatus(
         @JsonPropertyDescription("What the deletion of the Ensemble would do to its PVCs now. After a change of "
                 + "spec.storage.claimPolicy to Retain, it stays Delete until the operator has released them.")
         @Nullable
-        ClaimPolicy claimPolicy) {
+        ClaimPolicy claimPolicy,
+
+        @JsonPropertyDescription("Who can reach the members, and how to change that.") @Nullable
+        AccessStatus access) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {

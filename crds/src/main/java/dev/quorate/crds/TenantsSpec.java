@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
         value = "has(self.namespaces) || has(self.namespaceSelector)",
         message = "spec.tenants.namespaces or spec.tenants.namespaceSelector must be set")
 public record TenantsSpec(
-        @JsonPropertyDescription(
-                "The namespaces that may have tenants. Removing one revokes the access of its "
-                        + "tenants, and keeps their data. If spec.networkPolicy is set, it admits their Pods to the client port.")
+        @JsonPropertyDescription("The namespaces that may have tenants. Removing one revokes the access of its "
+                + "tenants, and keeps their data. The operator's NetworkPolicy admits their Pods to the client port.")
         @ValidationRule(
                 value = "self.all(name, name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))",
                 message = "tenants.namespaces must list names of namespaces, without wildcards")

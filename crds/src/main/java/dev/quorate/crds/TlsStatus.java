@@ -26,4 +26,9 @@ public record TlsStatus(
         String certificate,
 
         @JsonPropertyDescription("When the members' certificate or its CA expires.") @Nullable
-        String notAfter) {}
+        String notAfter,
+
+        @JsonPropertyDescription("The CAs of the admin port's certificate, in PEM. Absent if the binding Secret "
+                + "holds them, as it does with client TLS.")
+        @Nullable
+        String adminCa) {}

@@ -524,7 +524,8 @@ spec:
               networkPolicy:
                 description: "Creates a NetworkPolicy that blocks all connections\
                   \ to the members except the listed ones and those that the ensemble\
-                  \ itself needs. If omitted, there is no policy."
+                  \ itself needs. If omitted, a new Ensemble admits clients from its\
+                  \ own namespace and its tenants'. See status.access."
                 properties:
                   admin:
                     description: "The sources that may connect to the admin port,\
@@ -2185,9 +2186,8 @@ spec:
                         \ > 0)"
                   namespaces:
                     description: "The namespaces that may have tenants. Removing one\
-                      \ revokes the access of its tenants, and keeps their data. If\
-                      \ spec.networkPolicy is set, it admits their Pods to the client\
-                      \ port."
+                      \ revokes the access of its tenants, and keeps their data. The\
+                      \ operator's NetworkPolicy admits their Pods to the client port."
                     items:
                       maxLength: 63
                       type: "string"
@@ -2206,7 +2206,8 @@ spec:
                 description: "Encrypts the connections of members, clients and the\
                   \ operator. An empty value ({}) requires TLS on every port, with\
                   \ certificates from a CA that the operator runs. A running ensemble\
-                  \ switches TLS on or off in up to four rolling updates."
+                  \ switches TLS on or off in up to four rolling updates. If omitted,\
+                  \ a new Ensemble requires TLS on the peer and admin ports."
                 properties:
                   admin:
                     default: "Required"
@@ -2348,6 +2349,19 @@ spec:
             description: "The state that the operator observes. The operator never\
               \ bases a decision on it."
             properties:
+              access:
+                description: "Who can reach the members, and how to change that."
+                properties:
+                  clients:
+                    description: "Which clients the operator's NetworkPolicy admits\
+                      \ and how to add a namespace, or why there is no such policy."
+                    type: "string"
+                  encryption:
+                    description: "How to encrypt the peer and admin ports of an Ensemble\
+                      \ from before release 0.9.0. Absent if spec.tls is set, or TLS\
+                      \ is its default."
+                    type: "string"
+                type: "object"
               backup:
                 description: "The last good backup and the last failure. Absent until\
                   \ a backup has finished."
@@ -2570,6 +2584,11 @@ spec:
                 properties:
                   admin:
                     description: "The same for spec.tls.admin."
+                    type: "string"
+                  adminCa:
+                    description: "The CAs of the admin port's certificate, in PEM.\
+                      \ Absent if the binding Secret holds them, as it does with client\
+                      \ TLS."
                     type: "string"
                   certificate:
                     description: "The state of the certificate. Missing: there is\

@@ -92,7 +92,7 @@ class PlanTest {
         assertThat(kubectl(
                                 admin,
                                 "get",
-                                "pod,pvc,svc,sa,cm,secret,pdb",
+                                "pod,pvc,svc,sa,cm,secret,pdb,netpol",
                                 "-l",
                                 "quorate.dev/ensemble=zk",
                                 "-o",

@@ -158,6 +158,7 @@ class VerdictTableTest {
                 problems,
                 null,
                 null,
+                null,
                 null));
         return ensemble;
     }

@@ -73,10 +73,10 @@ rules:
   - apiGroups: [cert-manager.io]
     resources: [certificates]
     verbs: [get, create, patch, delete]
-  # For spec.networkPolicy. Every ensemble needs get here too.
+  # For spec.networkPolicy and the default policy, which depends on the other policies. Every ensemble needs get.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   # The disruption budget allows the eviction of one voter at a time.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]

@@ -32,6 +32,23 @@ final class AdminOptions {
             description = "The file with the admin token. Default: the value of " + TOKEN_VARIABLE + ".")
     private @Nullable Path tokenFile;
 
+    @Option(
+            names = "--admin-cacert",
+            paramLabel = "FILE",
+            description = "Like --cacert, but only for the admin port. The client port stays plain.")
+    private @Nullable Path caFile;
+
+    /** Returns the TLS of the admin port, given that of the options for both ports. */
+    @Nullable
+    Tls tls(@Nullable Tls common) {
+        return caFile == null
+                ? common
+                : new Tls(
+                        TlsOptions.authorities("--admin-cacert", caFile),
+                        common == null ? null : common.identity(),
+                        null);
+    }
+
     boolean isGiven() {
         return given != null;
     }
@@ -45,6 +62,10 @@ final class AdminOptions {
         String file = environment.getOrDefault("QUORATE_TOKEN_FILE", "");
         if (tokenFile == null && !file.isEmpty()) {
             tokenFile = Path.of(file);
+        }
+        String authorities = environment.getOrDefault("QUORATE_ADMIN_CACERT", "");
+        if (caFile == null && !authorities.isEmpty()) {
+            caFile = Path.of(authorities);
         }
     }
 

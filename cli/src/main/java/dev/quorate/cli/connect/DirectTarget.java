@@ -88,7 +88,7 @@ public final class DirectTarget implements Target {
     @Override
     public Admin admin() {
         if (admin == null) {
-            Tls security = tls.tls();
+            Tls security = endpoints.tls(tls.tls());
             admin = new Admin(
                     endpoints.endpoints(security != null),
                     true,

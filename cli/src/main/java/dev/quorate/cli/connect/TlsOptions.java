@@ -37,14 +37,14 @@ public final class TlsOptions {
         if (!enabled && caFile == null && certificateFile == null && keyFile == null) {
             return null;
         }
-        return new Tls(authorities(), identity(), null);
+        return new Tls(caFile == null ? List.of() : authorities("--cacert", caFile), identity(), null);
     }
 
-    private List<X509Certificate> authorities() {
+    static List<X509Certificate> authorities(String option, Path file) {
         try {
-            return caFile == null ? List.of() : Pem.certificates(read("--cacert", caFile));
+            return Pem.certificates(read(option, file));
         } catch (GeneralSecurityException e) {
-            throw new CliException(ExitCode.USAGE, "Cannot use --cacert " + caFile + ": " + e.getMessage(), e);
+            throw new CliException(ExitCode.USAGE, "Cannot use " + option + " " + file + ": " + e.getMessage(), e);
         }
     }
 

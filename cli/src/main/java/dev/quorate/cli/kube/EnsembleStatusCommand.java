@@ -13,6 +13,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.crds.AccessStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -59,7 +60,8 @@ public final class EnsembleStatusCommand extends KubeCommand {
             String nextStep,
             List<Problem> findings,
             @Nullable Tolerance tolerance,
-            Verdict verdict) {}
+            Verdict verdict,
+            @Nullable AccessStatus access) {}
 
     @Override
     protected void run() throws InterruptedException {
@@ -123,7 +125,8 @@ public final class EnsembleStatusCommand extends KubeCommand {
                 operatorAbsence == null ? nextStep(ensemble, members.healthy()) : Verdict.NO_OPERATOR_STEP,
                 members.findings(),
                 members.tolerance(),
-                Verdict.of(members.members().isEmpty() ? null : members.findings(), ensemble, operatorAbsence));
+                Verdict.of(members.members().isEmpty() ? null : members.findings(), ensemble, operatorAbsence),
+                ensemble.getStatus() == null ? null : ensemble.getStatus().access());
         if (output.isJson()) {
             terminal().printJson(result);
         } else {
@@ -166,6 +169,13 @@ public final class EnsembleStatusCommand extends KubeCommand {
             members.print(terminal());
         }
         terminal().println("");
+        if (status != null && status.access() != null) {
+            terminal().println("Clients: " + status.access().clients());
+            if (status.access().encryption() != null) {
+                terminal().println("Encryption: " + status.access().encryption());
+            }
+            terminal().println("");
+        }
         terminal().println("Next step: " + nextStep);
         if (members.healthy() && !members.findings().isEmpty()) {
             terminal().flush();

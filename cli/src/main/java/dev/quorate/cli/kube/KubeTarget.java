@@ -154,7 +154,7 @@ public final class KubeTarget implements Target {
                     .map(pod -> forward(pod, EnsembleNames.CLIENT_PORT))
                     .collect(Collectors.joining(","));
             boolean secure = ClientPort.usesTls(spec, tls.tls(), this::hasSecurePort);
-            session = Session.open(servers, secure ? certificates() : null, login(), timeout.timeout());
+            session = Session.open(servers, secure ? certificates(null) : null, login(), timeout.timeout());
         }
         return session.zooKeeper();
     }
@@ -212,7 +212,7 @@ public final class KubeTarget implements Target {
             if (admin != null) {
                 admin.close();
             }
-            Tls security = pods.stream().anyMatch(KubeTarget::usesHttps) ? certificates() : null;
+            Tls security = pods.stream().anyMatch(KubeTarget::usesHttps) ? certificates(adminCa()) : null;
             admin = new Admin(current, false, this::token, security, timeout.timeout());
             endpoints = current;
         }
@@ -299,19 +299,29 @@ public final class KubeTarget implements Target {
         return secretData(EnsembleNames.bindingSecret(name())).containsKey(EnsembleNames.SECURE_PORT_KEY);
     }
 
-    /** Returns the certificates of the options, with the CAs of the binding Secret unless --cacert is given. */
-    private Tls certificates() {
+    /** Without client TLS, the CAs are in the status, which needs no right to read a Secret. */
+    private @Nullable String adminCa() {
+        var status = ensemble().getStatus();
+        return status == null || status.tls() == null ? null : status.tls().adminCa();
+    }
+
+    /** Returns the certificates of the options. Without --cacert, the CAs are the given ones or the binding Secret's. */
+    private Tls certificates(@Nullable String authorities) {
         Tls given = Objects.requireNonNullElse(tls.tls(), new Tls(List.of(), null, null));
         String binding = EnsembleNames.bindingSecret(name());
         try {
             return new Tls(
                     given.authorities().isEmpty()
-                            ? Pem.certificates(secretValue(binding, EnsembleNames.CA_BUNDLE_KEY))
+                            ? Pem.certificates(
+                                    authorities == null
+                                            ? secretValue(binding, EnsembleNames.CA_BUNDLE_KEY)
+                                            : authorities.getBytes(StandardCharsets.US_ASCII))
                             : given.authorities(),
                     given.identity(),
                     EnsembleNames.clientService(name()) + "." + client().getNamespace() + ".svc");
         } catch (GeneralSecurityException e) {
-            throw new CliException(ExitCode.FAILED, "Cannot use ca.crt of " + binding + ": " + e.getMessage(), e);
+            String source = authorities == null ? "ca.crt of " + binding : "status.tls.adminCa";
+            throw new CliException(ExitCode.FAILED, "Cannot use " + source + ": " + e.getMessage(), e);
         }
     }
 

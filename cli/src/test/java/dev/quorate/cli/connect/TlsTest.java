@@ -99,6 +99,17 @@ class TlsTest {
     }
 
     @Test
+    void adminCaLeavesTheClientPortPlain() throws Exception {
+        Path other = Files.writeString(folder.resolve("other.crt"), new TestCa("other").pem());
+        Cli plainClient = ensemble.cli().env("QUORATE_ADMIN_CACERT", other.toString());
+
+        plainClient.ok("ls");
+        assertThat(plainClient.fails(ExitCode.UNREACHABLE, "status")).contains("not from a trusted CA");
+        alice.env("QUORATE_CACERT", other.toString())
+                .ok("status", "--admin-cacert", folder.resolve("member/ca.crt").toString());
+    }
+
+    @Test
     void certificateForAnotherHostIsRefused() {
         assertThat(alice.fails(ExitCode.UNREACHABLE, "ls", "--server=localhost:" + securePort, "--timeout=3s"))
                 .contains("the certificates");

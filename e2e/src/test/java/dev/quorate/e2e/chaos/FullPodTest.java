@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MemberStatus;
-import dev.quorate.admin.Routes;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.crds.EnsembleNames;
@@ -14,7 +14,6 @@ import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.MemberMemory;
 import dev.quorate.e2e.load.GreedyClients;
 import dev.quorate.localcluster.Cluster;
-import dev.quorate.testkit.HttpEndpoint;
 import dev.quorate.testkit.Jute;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.ZooKeeperClients;
@@ -370,11 +369,12 @@ class FullPodTest {
                 .require()
                 .getData()
                 .get(EnsembleNames.ADMIN_TOKEN_KEY);
-        try (var forward = ensemble.pod(leader).portForward(ADMIN_PORT)) {
-            String bearer = "Bearer " + new String(Base64.getDecoder().decode(token), UTF_8);
-            var response = HttpEndpoint.onLoopback(forward.getLocalPort(), LIMIT)
-                    .send("POST", Routes.HAND_OVER, "", "Authorization", bearer);
-            assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
+        try (var forward = ensemble.pod(leader).portForward(ADMIN_PORT);
+                var admin = new AdminClient(LIMIT, LIMIT, cluster.adminTls(NAME))) {
+            admin.handOver(
+                            AdminClient.httpsAddress("127.0.0.1", forward.getLocalPort()),
+                            new String(Base64.getDecoder().decode(token), UTF_8))
+                    .join();
         }
         awaitWhileAllRun("another member leads", () -> !ensemble.leader().equals(leader));
         ensemble.awaitSettled(MEMBERS);

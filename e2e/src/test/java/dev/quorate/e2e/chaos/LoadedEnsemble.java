@@ -7,6 +7,7 @@ import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.crds.TlsSpec;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.Conditions;
 import dev.quorate.e2e.load.HistoryClient;
@@ -93,9 +94,14 @@ public final class LoadedEnsemble implements AutoCloseable {
 
     /** Creates the resource with Pods that stop without their preStop sleep, which only {@link SlowProxyTest} needs. */
     void createWithoutSleep(int replicas) {
+        createWithoutSleep(replicas, null);
+    }
+
+    void createWithoutSleep(int replicas, @Nullable TlsSpec tls) {
         var ensemble = Clusters.ensemble(cluster, name, replicas);
         ensemble.setSpec(ensemble.getSpec().toBuilder()
                 .config(Map.of("quorate.drainMs", "500"))
+                .tls(tls)
                 .build());
         client.resource(ensemble).fieldManager("scenario").serverSideApply();
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks {@code spec.networkPolicy} from Pods, on a cluster that enforces policies. */
+/** Checks {@code spec.networkPolicy} and the default policy from Pods, on a cluster that enforces policies. */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class NetworkPolicyTest {
@@ -77,6 +77,27 @@ class NetworkPolicyTest {
             assertSucceed(List.of(
                     probe(cluster, tenant, "client", Map.of(), member, "2181", "2888", "8080"),
                     probe(cluster, other, "client", Map.of(), member, "8080", "2181")));
+        }
+    }
+
+    @Test
+    void defaultPolicyAdmitsTheOwnNamespaceAndTenantsAndAllScrapers(@TempDir Path folder) throws Exception {
+        try (var cluster = Clusters.open(folder);
+                var ensemble = new LoadedEnsemble(cluster, "zk")) {
+            String tenant = cluster.createNamespace("tenant");
+            String other = cluster.createNamespace("other");
+            cluster.startOperator();
+            ensemble.create(1);
+            ensemble.change("{\"tenants\": {\"namespaces\": [\"" + tenant + "\"]}}");
+            ensemble.awaitSettled(1);
+            for (String namespace : List.of(cluster.namespace(), tenant, other)) {
+                upload(cluster, namespace);
+            }
+            String member = ensemble.pods().getFirst().getStatus().getPodIP();
+            assertSucceed(List.of(
+                    probe(cluster, cluster.namespace(), "client", Map.of(), member, "2181", "2888"),
+                    probe(cluster, tenant, "client", Map.of(), member, "2181", "2888"),
+                    probe(cluster, other, "client", Map.of(), member, "8080", "2181", "2888")));
         }
     }
 

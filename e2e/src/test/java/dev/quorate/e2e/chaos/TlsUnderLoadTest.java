@@ -2,9 +2,12 @@ package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crds.TlsSpec;
+import dev.quorate.crds.TlsStatus;
 import dev.quorate.e2e.Clusters;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -33,11 +36,11 @@ class TlsUnderLoadTest {
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
             var tls = new EnsembleTls(cluster, ensemble);
             cluster.startOperator();
-            ensemble.createWithoutSleep(MEMBERS);
+            ensemble.createWithoutSleep(MEMBERS, Serialization.unmarshal(modes("Disabled"), TlsSpec.class));
             ensemble.start(MEMBERS, CLIENTS);
 
             ensemble.scenario("TLS switched on", () -> {
-                ensemble.change("{\"tls\":{}}");
+                ensemble.change("{\"tls\":" + modes("Required") + "}");
                 tls.awaitStatus(
                         status -> status.tls() != null && status.tls().peers().equals("Preferred"));
                 cluster.replaceOperator();
@@ -72,16 +75,22 @@ class TlsUnderLoadTest {
             assertThat(ensemble.uids()).as("no member was restarted").isEqualTo(pods);
 
             ensemble.scenario("TLS switched off", () -> {
-                ensemble.change("{\"tls\":null}");
+                ensemble.change("{\"tls\":" + modes("Disabled") + "}");
                 tls.awaitStatus(
                         status -> status.tls() != null && status.tls().peers().equals("Optional"));
                 ensemble.useTls(null);
                 tls.awaitSettled(MEMBERS);
             });
-            assertThat(ensemble.status().tls()).isNull();
+            assertThat(ensemble.status().tls())
+                    .extracting(TlsStatus::peers, TlsStatus::admin, TlsStatus::clients)
+                    .containsOnly("Disabled");
             assertThat(tls.binding().getData()).doesNotContainKeys("ca.crt", "secure-port");
             ensemble.finish();
         }
+    }
+
+    private static String modes(String mode) {
+        return "{\"peers\":\"%1$s\",\"admin\":\"%1$s\",\"clients\":\"%1$s\"}".formatted(mode);
     }
 
     private static void annotate(LoadedEnsemble ensemble, String annotation) {

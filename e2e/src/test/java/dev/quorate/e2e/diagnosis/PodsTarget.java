@@ -5,6 +5,7 @@ import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.KnownTenants;
 import dev.quorate.cli.connect.Target;
+import dev.quorate.cli.connect.Tls;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.crds.EnsembleNames;
@@ -18,15 +19,15 @@ import org.apache.zookeeper.ZooKeeper;
 final class PodsTarget implements Target {
     private final Admin admin;
 
-    PodsTarget(List<Pod> pods, String token) {
+    PodsTarget(List<Pod> pods, String token, Tls tls) {
         List<Endpoint> endpoints = pods.stream()
                 .map(pod -> new Endpoint(
                         pod.getMetadata().getName(),
-                        URI.create("http://" + pod.getStatus().getPodIP() + ":" + EnsembleNames.ADMIN_PORT),
+                        URI.create("https://" + pod.getStatus().getPodIP() + ":" + EnsembleNames.ADMIN_PORT),
                         pod.getSpec().getNodeName(),
                         pod.isMarkedForDeletion()))
                 .toList();
-        admin = new Admin(endpoints, false, () -> token, null, Duration.ofSeconds(30));
+        admin = new Admin(endpoints, false, () -> token, tls, Duration.ofSeconds(30));
     }
 
     @Override

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.MigrationRequest;
+import dev.quorate.admin.tls.Pem;
+import dev.quorate.cli.connect.Tls;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.EnsembleStatus;
@@ -29,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -105,7 +108,16 @@ final class StagedEnsemble implements AutoCloseable {
     }
 
     PodsTarget target() {
-        return new PodsTarget(runningPods(), secret("zk-credentials", EnsembleNames.ADMIN_TOKEN_KEY));
+        try {
+            var authorities =
+                    Pem.certificates(cluster.memberCa("zk").orElseThrow().getBytes(UTF_8));
+            return new PodsTarget(
+                    runningPods(),
+                    secret("zk-credentials", EnsembleNames.ADMIN_TOKEN_KEY),
+                    new Tls(authorities, null, "localhost"));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     String secret(String name, String key) {

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -156,7 +157,7 @@ final class FaultInjectingProxy implements AutoCloseable {
 
     private volatile Function<HttpExchange, Duration> delay = call -> Duration.ZERO;
     private volatile boolean leaseCallsHang;
-    private volatile boolean nodesForbidden;
+    private volatile Predicate<HttpExchange> forbidden = call -> false;
     private volatile CountDownLatch pvcEvents = new CountDownLatch(0);
     private volatile Consumer<String> beforeChange = path -> {};
 
@@ -220,7 +221,11 @@ final class FaultInjectingProxy implements AutoCloseable {
 
     /** From now on, the operator may not read Nodes. */
     void forbidNodes() {
-        nodesForbidden = true;
+        forbid(call -> call.getRequestURI().getPath().startsWith("/api/v1/nodes"));
+    }
+
+    void forbid(Predicate<HttpExchange> calls) {
+        forbidden = calls;
     }
 
     /** Holds each change back until the action, which gets its path, has returned. */
@@ -274,7 +279,7 @@ final class FaultInjectingProxy implements AutoCloseable {
             if (leaseCallsHang && exchange.getRequestURI().getPath().contains("/leases")) {
                 new CountDownLatch(1).await(); // Closing the proxy interrupts this thread.
             }
-            if (nodesForbidden && exchange.getRequestURI().getPath().startsWith("/api/v1/nodes")) {
+            if (forbidden.test(exchange)) {
                 exchange.sendResponseHeaders(403, -1);
                 return;
             }

@@ -1,6 +1,7 @@
 package dev.quorate.e2e.failpoint;
 
 import dev.quorate.admin.RecentDigests;
+import dev.quorate.admin.TlsStatus;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.meta.Labels;
@@ -279,7 +280,11 @@ final class ModelKubelet implements AutoCloseable {
                         other.ensemble.equals(identity.ensemble) && !other.clusterId.equals(identity.clusterId))
                 .forEach(other -> overlaps.add(identity + " beside " + other));
         String ip = ipByPodName.computeIfAbsent(pod.getMetadata().getName(), _ -> address(ipByPodName.size()));
-        return new Running(identity, new StandInMember(ip, (path, body) -> answer(identity, path, body)));
+        StandInCertificate certificate = StandInCertificate.of(client, pod, identity.ensemble);
+        return new Running(
+                identity,
+                new StandInMember(
+                        ip, certificate.context(), (path, body) -> answer(identity, certificate.status(), path, body)));
     }
 
     private String address(int index) {
@@ -288,10 +293,10 @@ final class ModelKubelet implements AutoCloseable {
         return network.substring(0, third) + subnet + "." + (1 + index % ADDRESSES_PER_NETWORK);
     }
 
-    private ModelMembers.Response answer(Identity member, String path, String body) {
+    private ModelMembers.Response answer(Identity member, TlsStatus tls, String path, String body) {
         ModelMembers members = members(member.ensemble);
         return switch (path) {
-            case "/v1/status" -> new ModelMembers.Response(200, status(member, members));
+            case "/v1/status" -> new ModelMembers.Response(200, status(member, tls, members));
             case "/v1/reconfig" -> members.reconfig(body);
             case "/v1/handover" -> members.handOver(member.id);
             case "/v1/level" -> members.raiseLevel(body);
@@ -305,12 +310,12 @@ final class ModelKubelet implements AutoCloseable {
         };
     }
 
-    private String status(Identity member, ModelMembers members) {
+    private String status(Identity member, TlsStatus tls, ModelMembers members) {
         polledAtNsByPvc.put(member.pvcUid, System.nanoTime());
         if (member.toldBootstrapped && !members.voters().isEmpty()) {
             pvcUidsWithData.add(member.pvcUid); // It catches up from the others.
         }
-        return members.status(member.id, member.clusterId, pvcUidsWithData.contains(member.pvcUid));
+        return members.status(member.id, member.clusterId, pvcUidsWithData.contains(member.pvcUid), tls);
     }
 
     private void stop(String podUid) {

@@ -176,7 +176,7 @@ final class ModelMembers {
     }
 
     /** The body of {@code /v1/status}. */
-    synchronized String status(int id, String cluster, boolean hasData) {
+    synchronized String status(int id, String cluster, boolean hasData, TlsStatus tls) {
         boolean member = voters.contains(id) || observers.contains(id);
         boolean inSync = hasData && hasQuorum() && (member || id > highestId);
         var role = !hasData ? Role.BOOTSTRAPPING : !inSync ? Role.LOOKING : id == leader ? Role.LEADER : Role.FOLLOWER;
@@ -215,8 +215,7 @@ final class ModelMembers {
                 .writesRefused(false)
                 .settings(new TreeMap<>())
                 .treeSize(new MemberStatus.TreeSize(0, 0, false))
-                .tls(new TlsStatus(
-                        0, TlsStatus.PLAIN, TlsStatus.PLAIN, TlsStatus.PLAIN, false, 0, 0, null, null, false))
+                .tls(tls)
                 .peerKeyIds(List.of())
                 .heap(new MemberStatus.Heap(0, 0))
                 .memoryBudget(new MemberStatus.MemoryBudget(0, 0, 0, 0, 0))

@@ -121,7 +121,14 @@ class OperatorFailpointTest {
                 .hasSize(3)
                 .allMatch(pvc -> uid.equals(pvc.getMetadata().getAnnotations().get("quorate.dev/cluster-id")));
         assertThat(names(client.secrets().inNamespace("default").list().getItems()))
-                .containsExactly("zk-binding", "zk-credentials");
+                .containsExactly("zk-binding", "zk-credentials", "zk-member-certs", "zk-operator-ca");
+        assertThat(names(client.network()
+                        .v1()
+                        .networkPolicies()
+                        .inNamespace("default")
+                        .list()
+                        .getItems()))
+                .containsExactly("zk-default-ingress");
         assertThat(names(client.configMaps().inNamespace("default").list().getItems()))
                 .as("the configuration, and one for each Pod")
                 .hasSize(4);

@@ -11,6 +11,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The admin port of a simulated member. It uses virtual threads, so that a test can run a thousand. The JDK's HTTP server
@@ -19,10 +21,15 @@ import java.util.function.BiFunction;
 final class StandInMember implements AutoCloseable {
     private final TcpServer server;
     private final BiFunction<String, String, ModelMembers.Response> routes;
+    private final @Nullable SSLContext tls;
     private volatile boolean hangs;
 
-    /** @param routes answers a path and a body */
-    StandInMember(String ip, BiFunction<String, String, ModelMembers.Response> routes) {
+    /**
+     * @param tls null for plain HTTP
+     * @param routes answers a path and a body
+     */
+    StandInMember(String ip, @Nullable SSLContext tls, BiFunction<String, String, ModelMembers.Response> routes) {
+        this.tls = tls;
         this.routes = routes;
         server = new TcpServer(new InetSocketAddress(InetAddress.ofLiteral(ip), EnsembleNames.ADMIN_PORT), this::serve);
     }
@@ -40,7 +47,9 @@ final class StandInMember implements AutoCloseable {
         return hangs;
     }
 
-    private void serve(Socket connection) throws IOException {
+    private void serve(Socket accepted) throws IOException {
+        accepted.setTcpNoDelay(true);
+        Socket connection = tls == null ? accepted : tls.getSocketFactory().createSocket(accepted, null, true);
         var in = new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
         for (String request = in.readLine(); request != null; request = in.readLine()) {
             String body = readBody(in);

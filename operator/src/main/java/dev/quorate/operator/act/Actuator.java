@@ -8,6 +8,7 @@ import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -37,6 +38,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -368,11 +370,7 @@ public final class Actuator {
                         .inNamespace(names.namespace())
                         .withName(step.name())
                         .get();
-            case "NetworkPolicy" ->
-                client.resources(NetworkPolicy.class)
-                        .inNamespace(names.namespace())
-                        .withName(step.name())
-                        .get();
+            case "NetworkPolicy" -> policyToDelete(step.name(), names);
             case "Certificate" ->
                 client.resources(Certificate.class)
                         .inNamespace(names.namespace())
@@ -392,6 +390,16 @@ public final class Actuator {
                 .lockResourceVersion(live.getMetadata().getResourceVersion())
                 .delete();
         return true;
+    }
+
+    /** An operator that cannot list policies has not seen those that depend on the default one, and must fail here. */
+    private @Nullable NetworkPolicy policyToDelete(String name, ResourceNames names) {
+        var policies = client.resources(NetworkPolicy.class).inNamespace(names.namespace());
+        return name.equals(names.defaultNetworkPolicy())
+                ? policies.withField("metadata.name", name).list().getItems().stream()
+                        .findFirst()
+                        .orElse(null)
+                : policies.withName(name).get();
     }
 
     /** Whether the Pod has no owner, and was created for another PVC than the one that it mounts. */
@@ -427,6 +435,9 @@ public final class Actuator {
      */
     private boolean markBootstrapped(Step.MarkBootstrapped step, ResourceNames names, Owner owner) {
         if (step.ensemble()) {
+            Defaults.stored(Map.of(), api.livePvcs(names))
+                    .map(Defaults::text)
+                    .ifPresent(text -> api.annotateEnsemble(Labels.DEFAULTS, text, names, owner));
             api.annotateEnsemble(Labels.FOUNDED, step.clusterId(), names, owner);
         }
         String bootstrappedPatch = api.annotationPatch(Labels.FOUNDED, "true").toString();

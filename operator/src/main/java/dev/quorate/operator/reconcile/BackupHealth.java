@@ -104,7 +104,8 @@ public final class BackupHealth {
                 problems.isEmpty() ? null : problems,
                 status.tolerance(),
                 status.operatorLease(),
-                status.claimPolicy());
+                status.claimPolicy(),
+                status.access());
     }
 
     /** The previous status counts too, because deleting an EnsembleBackup deletes no backup. */

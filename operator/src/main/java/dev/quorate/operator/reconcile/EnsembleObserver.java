@@ -6,6 +6,7 @@ import dev.quorate.operator.act.Nodes;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -91,7 +92,14 @@ final class EnsembleObserver {
             state.timers().reset(); // Time in hibernation does not make a member lost.
         }
         String rebootstrapToken = ObservedStateMapper.annotation(ensemble, Labels.FOUND_AGAIN);
-        SortedMap<Integer, ObservedPvc> pvcs = pvcs(ensemble, names, owner);
+        SortedMap<Integer, PersistentVolumeClaim> stored = pvcs(ensemble, names);
+        var pvcs = new TreeMap<Integer, ObservedPvc>();
+        stored.forEach((id, pvc) -> pvcs.put(id, pvc(id, pvc, owner)));
+        // For a new ensemble, OptionalObjectReader then checks whether it can have the NetworkPolicy.
+        Defaults defaults = Defaults.stored(
+                        Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of()),
+                        List.copyOf(stored.values()))
+                .orElse(Defaults.ALL);
         Optional<ClusterIdentity> identity =
                 IdentityResolver.of(ensemble.getSpec(), owner, rebootstrapToken, pvcs.values());
         SortedMap<Integer, ObservedPod> pods = pods(
@@ -104,18 +112,19 @@ final class EnsembleObserver {
                         .map(ObservedPvc::id)
                         .toList());
         var partial = new ObservedState(
-                clockMs.getAsLong(),
-                new ObservedState.Resource(
-                        names,
-                        owner,
-                        rollout.withImage(dataPvcs(ensemble, names), serverImage),
-                        ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
-                        rebootstrapToken),
-                pvcs,
-                pods,
-                poller.latestReports(ResourceID.fromResource(ensemble), pods.values()),
-                configMaps(ensemble, names, pods),
-                PlanningInputs.NONE);
+                        clockMs.getAsLong(),
+                        new ObservedState.Resource(
+                                names,
+                                owner,
+                                rollout.withImage(dataPvcs(ensemble, names), serverImage),
+                                ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
+                                rebootstrapToken),
+                        pvcs,
+                        pods,
+                        poller.latestReports(ResourceID.fromResource(ensemble), pods.values()),
+                        configMaps(ensemble, names, pods),
+                        PlanningInputs.NONE)
+                .with(defaults);
         return identity.map(known -> withNodesUnfitForLeader(
                         complete(partial, ensemble, state.secrets(), known)
                                 .with(planningInputs(partial, ensemble, state.timers(), known)),
@@ -241,10 +250,10 @@ final class EnsembleObserver {
                 && observed.pvcs().values().stream().anyMatch(ObservedPvc::removed);
     }
 
-    private SortedMap<Integer, ObservedPvc> pvcs(Ensemble ensemble, ResourceNames names, Owner owner) {
-        var pvcs = new TreeMap<Integer, ObservedPvc>();
+    private SortedMap<Integer, PersistentVolumeClaim> pvcs(Ensemble ensemble, ResourceNames names) {
+        var pvcs = new TreeMap<Integer, PersistentVolumeClaim>();
         for (PersistentVolumeClaim pvc : caches.all(PersistentVolumeClaim.class, ensemble)) {
-            Labels.memberId(pvc, names::pvc).ifPresent(id -> pvcs.put(id, pvc(id, pvc, owner)));
+            Labels.memberId(pvc, names::pvc).ifPresent(id -> pvcs.put(id, pvc));
         }
         // A bootstrap would create these PVCs, and the cache may not have them yet.
         boolean bootstrapped = ObservedStateMapper.annotation(ensemble, Labels.FOUNDED) != null;
@@ -252,7 +261,7 @@ final class EnsembleObserver {
             int member = id;
             if (!bootstrapped && !pvcs.containsKey(member)) {
                 caches.find(PersistentVolumeClaim.class, names.namespace(), names.pvc(member))
-                        .ifPresent(pvc -> pvcs.put(member, pvc(member, pvc, owner)));
+                        .ifPresent(pvc -> pvcs.put(member, pvc));
             }
         }
         return pvcs;

@@ -30,9 +30,7 @@ public record EnsembleState(
                 || step instanceof Step.Adopt) {
             secrets.invalidate();
         }
-        if (step instanceof Step.Adopt) {
-            optionalObjects.invalidate();
-        }
+        optionalObjects.invalidateAfter(step);
     }
 
     /** Releases what the garbage collector does not. It can be repeated. */

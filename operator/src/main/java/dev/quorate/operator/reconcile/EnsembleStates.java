@@ -47,7 +47,7 @@ public final class EnsembleStates {
                 new MemberStateTimers(),
                 new StepBackoff(),
                 new SecretCache(this::readSecret, clockMs),
-                new OptionalObjectReader(client),
+                new OptionalObjectReader(client, clockMs),
                 new EnsembleMetrics.Series(),
                 admin.register(),
                 new RivalOperator(),

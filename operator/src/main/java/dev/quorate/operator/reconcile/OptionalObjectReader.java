@@ -1,65 +1,109 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.desired.config.MemberAuth;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.ResourceNames;
-import dev.quorate.operator.desired.tls.TlsObjects;
 import dev.quorate.operator.plan.objects.CredentialRotation;
+import dev.quorate.operator.plan.objects.DefaultPolicy;
+import dev.quorate.operator.plan.objects.OptionalObjects;
+import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the objects of optional features to the observed state: the NetworkPolicy, the cert-manager Certificate, and the
+ * Adds the objects of optional features to the observed state: the NetworkPolicies, the cert-manager Certificate, and the
  * Secrets of TLS, authentication and a credential rotation. It reads them by name in every reconciliation of an
- * ensemble that uses them. They are not watched, because the operator must run without cert-manager and cannot list
- * Secrets. It also adds the Namespace, which it reads once.
+ * ensemble whose spec asks for them. They are not watched, because the operator must run without cert-manager and cannot
+ * list Secrets. It also adds the Namespace, which it reads once.
+ *
+ * <p>Only the operator writes the objects of the {@link Defaults}. While all Pods are Ready and it takes no step, it reads
+ * them again only every five minutes, so that an idle ensemble costs the API server nothing.
  */
 final class OptionalObjectReader {
-    private final KubernetesClient client;
+    private static final long KEEP_MS = 300_000;
 
-    /** The generation of the spec for which the ensemble is known to have no NetworkPolicy or Certificate. */
-    private OptionalLong cleanGeneration = OptionalLong.empty();
+    private final KubernetesClient client;
+    private final LongSupplier clockMs;
+
+    /** The generation of the spec for which {@link #absent} and {@link #kept} hold. */
+    private long generation;
+
+    /** The names of the policies and the Certificate that the ensemble neither needs nor has. */
+    private final Set<String> absent = new HashSet<>();
+
+    /** The objects of the defaults, by name. */
+    private final Map<String, HasMetadata> kept = new HashMap<>();
+
+    private long keptSinceMs;
 
     /** It cannot change while the Ensemble exists. */
     private @Nullable Namespace namespace;
 
-    OptionalObjectReader(KubernetesClient client) {
+    OptionalObjectReader(KubernetesClient client, LongSupplier clockMs) {
         this.client = client;
+        this.clockMs = clockMs;
     }
 
     /** Returns the state with these objects added. */
     ObservedState addTo(ObservedState observed, Ensemble ensemble) {
+        expire(observed, ensemble);
         ResourceNames names = observed.names();
-        ObservedState all = withNamespace(withPolicyAndCertificate(observed, ensemble));
+        ObservedState all = withNamespace(withPoliciesAndCertificate(observed));
         for (MemberAuth.Mount mount : MemberAuth.mounts(observed.spec())) {
-            all = withSecret(all, mount.secret());
+            all = withSecret(all, mount.secret(), false);
         }
         // The cached Secret is from before the rotation or from one of its phases, so it still shows it as pending.
         if (CredentialRotation.isPending(observed)) {
-            all = withSecret(all, names.credentials());
+            all = withSecret(all, names.credentials(), false);
         }
-        boolean needsCertificate = ObservedTls.needsCertificate(observed);
-        if (needsCertificate) {
-            all = withSecret(all, names.memberCertificates());
-            all = withSecret(all, ObservedTls.sourceName(all));
+        if (ObservedTls.needsCertificate(observed)) {
+            boolean isDefault =
+                    ensemble.getSpec().tls() == null && observed.spec().tls() != null;
+            all = withSecret(all, names.memberCertificates(), isDefault);
+            all = withSecret(all, ObservedTls.sourceName(all), isDefault);
         }
         // The cached binding Secret may be minutes old.
-        boolean publishesCa = ObservedTls.secret(observed, names.binding())
-                .filter(binding -> binding.getData().containsKey(TlsObjects.CA))
-                .isPresent();
-        return needsCertificate || publishesCa ? withSecret(all, names.binding()) : all;
+        return ObservedTls.publishesCa(observed) || ObservedTls.isCaPublished(observed)
+                ? withSecret(all, names.binding(), false)
+                : all;
+    }
+
+    private void expire(ObservedState observed, Ensemble ensemble) {
+        if (generation != ensemble.getMetadata().getGeneration()) {
+            generation = ensemble.getMetadata().getGeneration();
+            absent.clear();
+            kept.clear();
+        }
+        long nowMs = clockMs.getAsLong();
+        boolean settled = observed.pods().size() >= observed.memberPvcs().size()
+                && observed.pods().values().stream().allMatch(ObservedPod::ready);
+        if (!settled || kept.isEmpty() || nowMs - keptSinceMs >= KEEP_MS) {
+            kept.clear();
+            keptSinceMs = nowMs;
+        }
     }
 
     private ObservedState withNamespace(ObservedState observed) {
@@ -67,43 +111,121 @@ final class OptionalObjectReader {
             namespace =
                     client.namespaces().withName(observed.names().namespace()).require();
         }
-        return observed.withObjects(
-                Stream.concat(observed.objects().stream(), Stream.of(namespace)).toList());
+        return adding(observed, List.of(namespace));
     }
 
-    private ObservedState withPolicyAndCertificate(ObservedState observed, Ensemble ensemble) {
-        var generation = OptionalLong.of(ensemble.getMetadata().getGeneration());
-        if (generation.equals(cleanGeneration)) {
-            return observed;
-        }
+    private ObservedState withPoliciesAndCertificate(ObservedState observed) {
         ResourceNames names = observed.names();
+        boolean hasPolicy = observed.spec().networkPolicy() != null;
+        boolean hasIssuer = ObservedTls.spec(observed).issuerRef() != null;
+        boolean hasDefault = DefaultPolicy.isWanted(observed);
         var found = new ArrayList<HasMetadata>();
-        read(NetworkPolicy.class, names, names.networkPolicy()).ifPresent(found::add);
-        read(Certificate.class, names, names.issuedCertificate()).ifPresent(found::add);
-        if (observed.spec().networkPolicy() == null
-                && ObservedTls.spec(observed).issuerRef() == null
-                && found.stream().noneMatch(object -> observed.owner().controls(object.getMetadata()))) {
-            cleanGeneration = generation;
+        find(observed, NetworkPolicy.class, names.networkPolicy(), hasPolicy, false)
+                .ifPresent(found::add);
+        find(observed, NetworkPolicy.class, names.defaultNetworkPolicy(), hasDefault, hasDefault)
+                .ifPresent(found::add);
+        find(observed, Certificate.class, names.issuedCertificate(), hasIssuer, false)
+                .ifPresent(found::add);
+        ObservedState all = adding(observed, found);
+        if (DefaultPolicy.isUndecided(all) && !Boolean.TRUE.equals(all.spec().hibernated())) {
+            return all.with(chooseDefaults(all));
         }
-        found.addAll(observed.objects());
-        return observed.withObjects(found);
+        return DefaultPolicy.isLeaving(all) ? adding(all, otherPolicies(all).orElse(List.of())) : all;
     }
 
-    private ObservedState withSecret(ObservedState observed, String name) {
+    private Defaults chooseDefaults(ObservedState observed) {
+        return otherPolicies(observed)
+                .flatMap(others -> others.isEmpty()
+                        ? unlessRefused(() -> tryPolicy(observed))
+                        : Optional.of(Defaults.OTHER_POLICY))
+                .orElse(Defaults.POLICY_REFUSED);
+    }
+
+    /** A dry run meets the Role, quotas and admission policies. */
+    private Defaults tryPolicy(ObservedState observed) {
+        client.resource(DefaultPolicy.policy(observed))
+                .patch(new PatchContext.Builder()
+                        .withPatchType(PatchType.SERVER_SIDE_APPLY)
+                        .withFieldManager(Actuator.FIELD_MANAGER)
+                        .withForce(true)
+                        .withDryRun(List.of("All"))
+                        .build());
+        return Defaults.ALL;
+    }
+
+    private Optional<List<NetworkPolicy>> otherPolicies(ObservedState observed) {
+        return unlessRefused(() -> DefaultPolicy.others(
+                observed,
+                client.resources(NetworkPolicy.class)
+                        .inNamespace(observed.names().namespace())
+                        .list()
+                        .getItems()));
+    }
+
+    /** Any other failure repeats the reconciliation, so that a brief outage does not decide for good. */
+    private static <T> Optional<T> unlessRefused(Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (KubernetesClientException e) {
+            if (!Actuator.isRefusal(e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private Optional<HasMetadata> find(
+            ObservedState observed, Class<? extends HasMetadata> kind, String name, boolean needed, boolean keep) {
+        if (!needed && absent.contains(name)) {
+            return Optional.empty();
+        }
+        Optional<HasMetadata> found = read(observed, kind, name, keep);
+        if (needed
+                || found.filter(object -> OptionalObjects.hasOurLabels(observed, object))
+                        .isPresent()) {
+            absent.remove(name);
+        } else {
+            absent.add(name);
+        }
+        return found;
+    }
+
+    private ObservedState withSecret(ObservedState observed, String name, boolean keep) {
         List<HasMetadata> objects = new ArrayList<>(observed.objects());
         observed.live("Secret", name).ifPresent(objects::remove);
-        read(Secret.class, observed.names(), name).ifPresent(objects::add);
+        read(observed, Secret.class, name, keep).ifPresent(objects::add);
         return observed.withObjects(objects);
     }
 
-    private <T extends HasMetadata> Optional<T> read(Class<T> kind, ResourceNames names, String name) {
-        return Optional.ofNullable(client.resources(kind)
-                .inNamespace(names.namespace())
+    private Optional<HasMetadata> read(
+            ObservedState observed, Class<? extends HasMetadata> kind, String name, boolean keep) {
+        if (keep && kept.containsKey(name)) {
+            return Optional.of(kept.get(name));
+        }
+        HasMetadata live = client.resources(kind)
+                .inNamespace(observed.names().namespace())
                 .withName(name)
-                .get());
+                .get();
+        if (keep && live != null && observed.owner().controls(live.getMetadata())) {
+            kept.put(name, live);
+        } else {
+            kept.remove(name);
+        }
+        return Optional.ofNullable(live);
     }
 
-    void invalidate() {
-        cleanGeneration = OptionalLong.empty();
+    private static ObservedState adding(ObservedState observed, List<? extends HasMetadata> more) {
+        return observed.withObjects(Stream.<HasMetadata>concat(observed.objects().stream(), more.stream())
+                .toList());
+    }
+
+    /** Forgets what the step may have changed. */
+    void invalidateAfter(Step step) {
+        if (step instanceof Step.Action) {
+            kept.clear();
+        }
+        if (step instanceof Step.Adopt || step instanceof Step.ApplyObjects) {
+            absent.clear();
+        }
     }
 }

@@ -39,6 +39,7 @@ class BackupHealthTest {
             null,
             null,
             null,
+            null,
             null);
 
     private boolean available = true;

@@ -3,15 +3,23 @@ package dev.quorate.localcluster;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
+import dev.quorate.admin.tls.AdminTls;
+import dev.quorate.admin.tls.Pem;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
  * The Kubernetes cluster on which an end-to-end test runs the operator: either a real one or {@link LocalCluster}. A
@@ -70,6 +78,27 @@ public interface Cluster extends AutoCloseable {
      * @param pods the names of the member Pods
      */
     String connectString(List<String> pods);
+
+    /** Returns the CAs that the members of an Ensemble trust, in PEM, or empty if it has no certificate. */
+    default Optional<String> memberCa(String ensemble) {
+        return Optional.ofNullable(
+                        secret(EnsembleNames.memberCertificatesSecret(ensemble)).get())
+                .map(secret -> Base64.getDecoder().decode(secret.getData().get(EnsembleNames.CA_BUNDLE_KEY)))
+                .map(pem -> new String(pem, StandardCharsets.US_ASCII));
+    }
+
+    /** Returns a context that accepts the admin port of the Ensemble's members at any address. */
+    default SSLContext adminTls(String ensemble) {
+        String pem = memberCa(ensemble).orElseThrow(() -> new IllegalStateException(ensemble + " has no CA"));
+        try {
+            return AdminTls.context(
+                    Pem.certificates(pem.getBytes(StandardCharsets.US_ASCII)),
+                    EnsembleNames.clientService(ensemble) + "." + namespace() + ".svc",
+                    null);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Cannot use the CA of " + ensemble, e);
+        }
+    }
 
     /** Returns the body of a GET on a Pod's admin port, or throws if the Pod does not answer. */
     String adminGet(String pod, String path);

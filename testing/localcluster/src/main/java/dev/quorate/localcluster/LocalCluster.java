@@ -1,12 +1,15 @@
 package dev.quorate.localcluster;
 
 import dev.quorate.crds.Ensemble;
+import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.EnsembleRollout;
 import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.localcluster.kubelet.Kubelet;
 import dev.quorate.operator.Settings;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -23,6 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +47,12 @@ public final class LocalCluster implements Cluster {
 
     private static final int OPERATORS_RETRIES = Config.DEFAULT_REQUEST_RETRY_BACKOFFLIMIT;
 
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    /** As the operator's. It includes a TLS handshake. */
+    private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(2);
+
+    /** By the CAs that they trust, which are empty for plain HTTP. */
+    private final Map<String, HttpClient> adminClients = new ConcurrentHashMap<>();
+
     private final ApiServer api;
     private final KubernetesClient client;
     private final Kubelet kubelet;
@@ -131,13 +140,18 @@ public final class LocalCluster implements Cluster {
 
     @Override
     public String adminGet(String pod, String path) {
-        var uri = URI.create("http://" + address(pod) + ":" + ADMIN_PORT + path);
+        Pod member = withAddress(pod);
+        String scheme =
+                member.getMetadata().getAnnotations().getOrDefault(EnsembleNames.ADMIN_SCHEME_ANNOTATION, "http");
+        var uri = URI.create(scheme + "://" + member.getStatus().getPodIP() + ":" + ADMIN_PORT + path);
+        String ensemble = member.getMetadata().getLabels().getOrDefault(Labels.ENSEMBLE, "");
+        String authorities = scheme.equals("https") ? memberCa(ensemble).orElse("") : "";
+        HttpClient http = adminClients.computeIfAbsent(authorities, _ -> {
+            var builder = HttpClient.newBuilder().connectTimeout(ADMIN_TIMEOUT);
+            return (authorities.isEmpty() ? builder : builder.sslContext(adminTls(ensemble))).build();
+        });
         try {
-            return http.send(
-                            HttpRequest.newBuilder(uri)
-                                    .timeout(Duration.ofSeconds(1))
-                                    .build(),
-                            BodyHandlers.ofString())
+            return http.send(HttpRequest.newBuilder(uri).timeout(ADMIN_TIMEOUT).build(), BodyHandlers.ofString())
                     .body();
         } catch (IOException unanswered) {
             throw new UncheckedIOException(unanswered);
@@ -299,14 +313,18 @@ public final class LocalCluster implements Cluster {
         kubelet.close();
         client.close();
         api.close();
-        http.shutdownNow();
+        adminClients.values().forEach(HttpClient::shutdownNow);
     }
 
     private String address(String pod) {
+        return withAddress(pod).getStatus().getPodIP();
+    }
+
+    private Pod withAddress(String pod) {
         var current = client.pods().inNamespace(NAMESPACE).withName(pod).get();
         if (current == null || current.getStatus().getPodIP() == null) {
             throw new IllegalStateException("Pod " + pod + " has no address yet");
         }
-        return current.getStatus().getPodIP();
+        return current;
     }
 }

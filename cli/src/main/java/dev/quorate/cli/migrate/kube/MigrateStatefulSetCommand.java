@@ -133,6 +133,12 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
         List<HasMetadata> objects = objects().build(plan, survey.policies(), advice);
         objects().requireFreeNames(objects);
         new PlanPrinter(terminal(), names(), plan).print(objects, advice);
+        boolean liftsDefaultPolicy =
+                survey.liftsDefaultPolicy(kube().ensemble().getMetadata().getAnnotations());
+        var defaultPolicy = new DefaultPolicySwitch(client, names());
+        if (liftsDefaultPolicy) {
+            terminal().println(defaultPolicy.describe());
+        }
         printSettings(survey.settings());
         survey.warnings().forEach(line -> terminal().println("Warning: " + line));
         terminal().flush();
@@ -153,6 +159,9 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
                                         ? ", and then delete ZooKeeper's Pods with their data?"
                                         : ", and stop ZooKeeper for good?"));
         objects.forEach(object -> Patches.apply(client, object));
+        if (liftsDefaultPolicy) {
+            defaultPolicy.turnOff();
+        }
         startJob(plan);
         follow();
     }
@@ -364,6 +373,7 @@ public final class MigrateStatefulSetCommand extends KubeCommand {
                             + " s for DNS caches before the alias Services are deleted");
             Thread.sleep(state.plan().nameWaitMs());
         }
+        new DefaultPolicySwitch(kube().client(), names()).restore();
         objects().deleteAll(state.plan());
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * reach the members. A policy also isolates the Pods that it selects, so one is built only for Pods that are isolated
  * already.
  *
- * @param existing the policies in the namespace
+ * @param existing the policies in the namespace, without the Ensemble's default policy
  * @param sourceLabels the labels of ZooKeeper's Pods
  * @param memberLabels the labels of the members' Pods
  */
@@ -103,6 +103,16 @@ record MigrationPolicies(
     boolean membersAreMoreOpen() {
         return !isolates(memberLabels, INGRESS)
                 && clientRules().stream().noneMatch(rule -> rule.getFrom().isEmpty());
+    }
+
+    /** Returns whether ZooKeeper admits clients from outside its namespace, and {@link #forClients} does not. */
+    boolean needsOpenMembers() {
+        return !isolates(memberLabels, INGRESS)
+                && clientRules().stream()
+                        .anyMatch(rule -> rule.getFrom().isEmpty()
+                                || rule.getFrom().stream()
+                                        .anyMatch(peer ->
+                                                peer.getNamespaceSelector() != null || peer.getIpBlock() != null));
     }
 
     /** Returns the rules that admit clients to ZooKeeper. A rule without sources admits all. */

@@ -17,15 +17,19 @@ import java.util.Map;
  * has another owner, and leaves the rest alone.
  */
 final class Patches {
+    static final String MANAGER = "quorate-migration";
+
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private Patches() {}
 
     /** Sends a JSON merge patch, in which null removes a field. */
     static <T> T merge(Resource<T> resource, Map<String, ?> changes) {
-        return resource.patch(
-                PatchContext.of(PatchType.JSON_MERGE),
-                MAPPER.valueToTree(changes).toString());
+        return resource.patch(PatchContext.of(PatchType.JSON_MERGE), json(changes));
+    }
+
+    static String json(Map<String, ?> changes) {
+        return MAPPER.valueToTree(changes).toString();
     }
 
     /** Replaces a Service's selector and ports as a whole, with one request. */
@@ -54,9 +58,6 @@ final class Patches {
 
     /** Creates or updates an object. Unlike a plain create, this can be granted for one name. */
     static <T extends HasMetadata> T apply(KubernetesClient client, T object) {
-        return client.resource(object)
-                .fieldManager("quorate-migration")
-                .forceConflicts()
-                .serverSideApply();
+        return client.resource(object).fieldManager(MANAGER).forceConflicts().serverSideApply();
     }
 }

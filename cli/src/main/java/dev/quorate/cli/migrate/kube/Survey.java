@@ -5,6 +5,8 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.crds.TlsSpec;
+import dev.quorate.operator.desired.meta.Defaults;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Selectors;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,6 +146,7 @@ record Survey(
     MigrationPolicies policies() {
         List<NetworkPolicy> foreign = networkPolicies.stream()
                 .filter(policy -> !policy.getMetadata().getLabels().containsKey(MigrationNames.MIGRATED_TO))
+                .filter(policy -> !isDefault(policy))
                 .toList();
         return new MigrationPolicies(
                 names,
@@ -150,6 +154,25 @@ record Survey(
                 foreign,
                 labels(source.pods().getFirst()),
                 member.getMetadata().getLabels());
+    }
+
+    /**
+     * Whether the Ensemble's default policy would refuse clients of ZooKeeper. A further policy is no remedy: it would
+     * close the peer and admin ports as soon as the operator removes its own.
+     *
+     * @param annotations the Ensemble's. They also show a policy that the operator has yet to create, as after an abort
+     */
+    boolean liftsDefaultPolicy(Map<String, String> annotations) {
+        String listed = annotations.get(Labels.CLIENT_NAMESPACES);
+        boolean asked = listed == null
+                ? Objects.equals(Defaults.ALL.text(), annotations.get(Labels.DEFAULTS))
+                : !listed.contains("*");
+        return (asked || networkPolicies.stream().anyMatch(this::isDefault))
+                && policies().needsOpenMembers();
+    }
+
+    private boolean isDefault(NetworkPolicy policy) {
+        return name(policy).equals(EnsembleNames.defaultNetworkPolicy(names.ensemble()));
     }
 
     /** Returns what could surprise the administrator, apart from what {@link Managers} finds. */

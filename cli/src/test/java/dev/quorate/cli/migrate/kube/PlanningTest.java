@@ -377,6 +377,37 @@ class PlanningTest {
     }
 
     @Test
+    void defaultPolicyIsLiftedForOtherNamespacesAndNeverAddedTo() {
+        String byDefault = """
+                ---
+                apiVersion: networking.k8s.io/v1
+                kind: NetworkPolicy
+                metadata: {name: zk-default-ingress}
+                spec:
+                  podSelector: {matchLabels: {app.kubernetes.io/instance: zk, app.kubernetes.io/component: member}}
+                  policyTypes: [Ingress]
+                """;
+        Survey open = survey(manifests("pravega") + byDefault);
+        assertThat(open.liftsDefaultPolicy(Map.of())).isTrue();
+        assertThat(open.policies().forBridge()).isEmpty();
+        assertThat(open.policies().forClients()).isEmpty();
+        assertThat(open.exposures(null)).isEmpty();
+
+        Survey limitedToItsNamespace = survey(manifests("bitnami") + byDefault);
+        assertThat(limitedToItsNamespace.liftsDefaultPolicy(Map.of())).isFalse();
+        assertThat(limitedToItsNamespace.policies().forClients()).isEmpty();
+        assertThat(limitedToItsNamespace.exposures(null)).hasSize(1);
+
+        assertThat(survey(manifests("pravega")).liftsDefaultPolicy(Map.of())).isFalse();
+        assertThat(survey(manifests("pravega"))
+                        .liftsDefaultPolicy(Map.of("quorate.dev/defaults", "tls,network-policy")))
+                .as("before the operator has created it")
+                .isTrue();
+        assertThat(survey(manifests("pravega") + byDefault + DENY_ALL).liftsDefaultPolicy(Map.of()))
+                .isFalse();
+    }
+
+    @Test
     void membersAreNotOpenedIfZooKeeperAdmitsNoClient() {
         assertThat(survey(manifests("pravega") + DENY_ALL).policies().forClients())
                 .isEmpty();

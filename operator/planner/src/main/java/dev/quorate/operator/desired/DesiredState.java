@@ -6,6 +6,7 @@ import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.config.ServerConfig;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param separateLogs the ids of the members that have a volume for their transaction log
  * @param fullMemoryRequest see {@link Labels#FULL_MEMORY_REQUEST}. It is no part of the input hash, so an operator that
  *     does not know it restarts no member
+ * @param defaults what new PVCs record. The spec already includes them
  */
 public record DesiredState(
         ResourceNames names,
@@ -41,16 +43,30 @@ public record DesiredState(
         ClusterIdentity identity,
         List<Integer> seeds,
         List<Integer> separateLogs,
-        boolean fullMemoryRequest) {
+        boolean fullMemoryRequest,
+        Defaults defaults) {
 
     public DesiredState {
         seeds = List.copyOf(seeds);
         separateLogs = List.copyOf(separateLogs);
     }
 
+    /** Creates the state of an ensemble without {@link Defaults}. */
+    public DesiredState(
+            ResourceNames names,
+            Owner owner,
+            EnsembleSpec spec,
+            ClusterIdentity identity,
+            List<Integer> seeds,
+            List<Integer> separateLogs,
+            boolean fullMemoryRequest) {
+        this(names, owner, spec, identity, seeds, separateLogs, fullMemoryRequest, Defaults.NONE);
+    }
+
     /** Returns a copy that builds Pods from the given inputs. */
     public DesiredState with(PodInputs inputs) {
-        return new DesiredState(names, owner, inputs.into(spec), identity, seeds, separateLogs, fullMemoryRequest);
+        return new DesiredState(
+                names, owner, inputs.into(spec), identity, seeds, separateLogs, fullMemoryRequest, defaults);
     }
 
     /** Returns the objects that must exist before a Pod starts, except for the credentials Secret. */
@@ -85,7 +101,7 @@ public record DesiredState(
 
     /** Returns the PVC of a member. */
     public PersistentVolumeClaim pvc(int id) {
-        return Pvcs.pvc(names, owner, spec, identity, id, fullMemoryRequest);
+        return Pvcs.pvc(names, owner, spec, identity, id, fullMemoryRequest, defaults);
     }
 
     /**

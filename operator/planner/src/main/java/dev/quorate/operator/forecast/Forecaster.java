@@ -10,6 +10,7 @@ import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.forecast.Forecast.Obstacle;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Effect;
 import dev.quorate.operator.plan.step.StepReason;
@@ -47,7 +48,8 @@ public final class Forecaster {
      */
     public static Forecast of(@Nullable Ensemble stored, Ensemble applied, Surroundings surroundings) {
         var cluster = new SimulatedCluster(stored == null ? applied : stored, surroundings);
-        EnsembleSpec before = cluster.observe().spec();
+        ObservedState initial = cluster.observe();
+        EnsembleSpec before = initial.spec();
         var existing =
                 new LinkedHashSet<>(cluster.reported.stream().map(Obstacle::of).toList());
         var whole = new Rehearsal(cluster, applied);
@@ -93,7 +95,7 @@ public final class Forecaster {
                 whole.tolerance,
                 whole.finalTolerance,
                 whole.unavailable,
-                stored == null ? List.of() : Lockouts.between(stored, applied),
+                stored == null ? List.of() : Lockouts.between(stored, applied, initial, whole.observed),
                 warnings(stored, applied.getSpec(), whole),
                 whole.irreversible,
                 List.copyOf(whole.refusals.keySet()),

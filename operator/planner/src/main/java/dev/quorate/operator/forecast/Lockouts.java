@@ -12,6 +12,8 @@ import dev.quorate.crds.TlsSpec;
 import dev.quorate.crds.TlsSpec.ClientAuth;
 import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
+import dev.quorate.operator.plan.objects.DefaultPolicy;
+import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import java.util.ArrayList;
@@ -58,11 +60,13 @@ final class Lockouts {
 
     private Lockouts() {}
 
-    static List<String> between(Ensemble stored, Ensemble applied) {
+    /** @param after the state in which the change has taken effect */
+    static List<String> between(Ensemble stored, Ensemble applied, ObservedState before, ObservedState after) {
         var ensemble = new Change<>(Optional.of(stored), Optional.of(applied));
         Change<EnsembleSpec> spec = ensemble.field(each -> each.getSpec());
         var lockouts = new Lockouts();
         lockouts.networkPolicy(spec.field(EnsembleSpec::networkPolicy), admitsNoClient(applied.getSpec()));
+        lockouts.defaultPolicy(before, after);
         lockouts.service("client", spec.field(EnsembleSpec::services).field(ServicesSpec::client));
         lockouts.service("leader", spec.field(EnsembleSpec::services).field(ServicesSpec::leader));
         lockouts.tls(
@@ -97,6 +101,14 @@ final class Lockouts {
         } else if (removed(clients).stream().anyMatch(old -> admitted.stream().noneMatch(peer -> covers(peer, old)))) {
             found.add(admitsNoClient ? NO_CLIENT : "spec.networkPolicy.clients no longer lists all of its sources");
         }
+    }
+
+    private void defaultPolicy(ObservedState before, ObservedState after) {
+        addIf(
+                DefaultPolicy.isWanted(after)
+                        && !(DefaultPolicy.isWanted(before)
+                                && DefaultPolicy.listed(after).containsAll(DefaultPolicy.listed(before))),
+                "The default NetworkPolicy admits only clients in " + DefaultPolicy.describeAdmitted(after));
     }
 
     /** An omitted Pod selector selects all Pods, but an omitted namespace selector only the Ensemble's namespace. */

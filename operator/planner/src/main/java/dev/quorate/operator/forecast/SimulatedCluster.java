@@ -17,6 +17,7 @@ import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.config.ServerSettings;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.CommonMetadata;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -178,15 +179,20 @@ final class SimulatedCluster {
     }
 
     private ObservedState.Resource resource() {
+        List<PersistentVolumeClaim> data = objects.all(PersistentVolumeClaim.class).stream()
+                .filter(pvc -> Labels.memberId(pvc, names::pvc).isPresent())
+                .toList();
+        Defaults defaults = Defaults.stored(annotations, data).orElse(Defaults.ALL);
         return new ObservedState.Resource(
                 names,
                 owner(),
-                specWithImage(),
+                defaults.applyTo(specWithImage()),
                 annotations.get(Labels.FOUNDED),
                 annotations.get(Labels.FOUND_AGAIN),
                 spec.rolloutName() == null ? null : LevelHold.because("The rollout decides on the feature level"),
                 List.of(),
-                true);
+                true,
+                defaults);
     }
 
     private EnsembleSpec specWithImage() {

@@ -9,6 +9,7 @@ import dev.quorate.operator.plan.membership.AddressRules;
 import dev.quorate.operator.plan.membership.ReplacementAdvice;
 import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.objects.CredentialRotation;
+import dev.quorate.operator.plan.objects.DefaultPolicy;
 import dev.quorate.operator.plan.objects.MetadataRules;
 import dev.quorate.operator.plan.objects.OptionalObjects;
 import dev.quorate.operator.plan.pods.PeerCauses;
@@ -111,6 +112,7 @@ public final class Diagnosis {
             VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
             TreeSizeRules.full(observed, membership).ifPresent(problems::add);
             OptionalObjects.foreign(requested).ifPresent(problems::add);
+            DefaultPolicy.problem(observed).ifPresent(problems::add);
             AuthSecretGate.problem(requested).ifPresent(problems::add);
             MemoryLimitGate.problem(requested).ifPresent(problems::add);
             CredentialRotation.problem(observed).ifPresent(problems::add);
@@ -352,6 +354,7 @@ public final class Diagnosis {
                 identity,
                 observed.isBootstrapped() ? membership.all() : identity.initialMembers(),
                 LogVolumeRules.members(observed),
-                observed.hasFullMemoryRequest());
+                observed.hasFullMemoryRequest(),
+                observed.ensemble().defaults());
     }
 }

@@ -141,6 +141,7 @@ public final class Planner {
                     ALSO_ON_INVALID_SPEC,
                     ALSO_BESIDE_FOREIGN_OBJECT),
             rule(RuleName.CREDENTIALS, ObjectRules::credentials),
+            rule(RuleName.NETWORK_POLICY, OptionalObjects::firstNetworkPolicy, DISPENSABLE),
             rule(RuleName.KEEP_CLAIMS, ScaleRules::keepPvcs, ALSO_BESIDE_FOREIGN_OBJECT),
             rule(
                     RuleName.START_MEMBERS,

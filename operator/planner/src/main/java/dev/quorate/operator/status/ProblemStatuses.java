@@ -183,7 +183,8 @@ public final class ProblemStatuses {
                         Stream.concat(of(status), warning.stream()).toList(),
                         status.tolerance(),
                         status.operatorLease(),
-                        status.claimPolicy());
+                        status.claimPolicy(),
+                        status.access());
     }
 
     public static Stream<ProblemStatus> of(@Nullable EnsembleStatus status) {

@@ -108,7 +108,8 @@ public record StatusWriter(
                 ProblemStatuses.problems(health, problems, lacksQuorum),
                 ProblemStatuses.tolerance(health),
                 lease,
-                claimPolicy());
+                claimPolicy(),
+                identity().isEmpty() ? null : AccessStatuses.of(observed));
     }
 
     /** The chart's admission policy refuses to delete an Ensemble while this is Delete and the spec says Retain. */

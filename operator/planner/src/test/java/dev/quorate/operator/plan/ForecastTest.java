@@ -236,8 +236,8 @@ class ForecastTest {
         Footprint footprint = Objects.requireNonNull(forecast("tls", "{}").creates());
         apply("tls", "{}");
         assertThat(footprint.objects())
-                .contains("Pod/zk-4", "PersistentVolumeClaim/log-zk-4")
-                .filteredOn(name -> !name.matches("(Pod|PersistentVolumeClaim)/.*"))
+                .contains("Pod/zk-4", "PersistentVolumeClaim/log-zk-4", "NetworkPolicy/zk-default-ingress")
+                .filteredOn(name -> !name.matches("(Pod|PersistentVolumeClaim|NetworkPolicy)/.*"))
                 .containsExactlyElementsOf(cluster.objects.keySet().stream()
                         .filter(name -> !name.startsWith("ConfigMap/uid"))
                         .toList());

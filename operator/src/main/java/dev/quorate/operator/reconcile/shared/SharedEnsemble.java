@@ -119,7 +119,7 @@ public final class SharedEnsemble {
     }
 
     private static Optional<Map<String, String>> tls(ObservedState observed) {
-        if (!ObservedTls.needsCertificate(observed)) {
+        if (!ObservedTls.publishesCa(observed)) {
             return Optional.of(Map.of());
         }
         return ObservedTls.secret(observed, observed.names().binding())

@@ -7,11 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.localcluster.apiserver.Resources.Target;
 import dev.quorate.localcluster.apiserver.Store.Change;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes, on its own thread, every object whose owners no longer exist. Owners are matched by UID. */
+/** Deletes, on its own thread, every object whose owners no longer exist. The others lose only the reference. */
 final class GarbageCollector implements AutoCloseable {
     private final Store store;
     private final ResourceTypes types;
@@ -61,19 +62,29 @@ final class GarbageCollector implements AutoCloseable {
                     .collect(Collectors.toSet());
             for (var object : store.all()) {
                 var owners = owners(object);
-                if (!owners.isEmpty()
-                        && owners.valueStream()
-                                .noneMatch(owner ->
-                                        living.contains(owner.path("uid").asText()))) {
-                    delete(object);
+                var remaining = owners.valueStream()
+                        .filter(owner -> living.contains(owner.path("uid").asText()))
+                        .toList();
+                if (remaining.size() < owners.size()) {
+                    target(object).ifPresent(target -> {
+                        if (remaining.isEmpty()) {
+                            resources.delete(target, JsonNodeFactory.instance.objectNode(), false);
+                        } else {
+                            var released = object.deepCopy();
+                            released.withObjectProperty("metadata")
+                                    .putArray("ownerReferences")
+                                    .addAll(remaining);
+                            store.put(target.key(), released);
+                        }
+                    });
                 }
             }
         }
     }
 
-    private void delete(ObjectNode object) {
+    private Optional<Target> target(ObjectNode object) {
         var metadata = object.path("metadata");
-        types.ofObject(object)
+        return types.ofObject(object)
                 .map(type -> new Target(
                         type,
                         metadata.path("namespace").asText(""),
@@ -81,8 +92,7 @@ final class GarbageCollector implements AutoCloseable {
                         ""))
                 .filter(target -> Objects.equals(
                         uid(store.get(target.key()).orElse(null)),
-                        metadata.path("uid").asText()))
-                .ifPresent(target -> resources.delete(target, JsonNodeFactory.instance.objectNode(), false));
+                        metadata.path("uid").asText()));
     }
 
     private static String uid(@Nullable JsonNode object) {

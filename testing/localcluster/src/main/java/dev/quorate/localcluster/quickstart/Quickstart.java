@@ -137,7 +137,7 @@ public final class Quickstart implements Callable<Integer> {
                         + howToConnect(
                                 cluster,
                                 status,
-                                shell.writeFor(ensemble.getMetadata().getName()))
+                                shell.writeFor(ensemble.getMetadata().getName(), status.tls()))
                 : waits.strip();
     }
 

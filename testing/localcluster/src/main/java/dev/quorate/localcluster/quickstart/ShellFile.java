@@ -1,12 +1,15 @@
 package dev.quorate.localcluster.quickstart;
 
 import dev.quorate.crds.EnsembleNames;
+import dev.quorate.crds.TlsSpec;
+import dev.quorate.crds.TlsStatus;
 import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file for the shell's {@code .} command, whose variables point {@code bin/quorate} at an Ensemble. They name its
@@ -18,18 +21,22 @@ final class ShellFile {
     /** Only this user can read it. It is not in the data folder, because a JVM flag's path must have no space. */
     private final Path folder = Files.createTempDirectory("quorate-");
 
+    private @Nullable String writtenCa;
+
     ShellFile(LocalCluster cluster) throws IOException {
         this.cluster = cluster;
         folder.toFile().deleteOnExit();
         Files.createSymbolicLink(temporary("hosts"), cluster.hostsFile().toAbsolutePath());
     }
 
-    /** Writes the file unless it exists, and returns it. The Ensemble must have its credentials. */
-    Path writeFor(String ensemble) throws IOException {
-        var file = folder.resolve("env");
-        if (Files.exists(file)) {
-            return file;
+    /** Writes the file unless it is current, and returns it. The Ensemble must have its credentials. */
+    Path writeFor(String ensemble, @Nullable TlsStatus tls) throws IOException {
+        boolean https = tls != null && tls.admin().equals(TlsSpec.AdminMode.Required.name());
+        String authorities = https ? cluster.memberCa(ensemble).orElse("") : "";
+        if (authorities.equals(writtenCa)) {
+            return folder.resolve("env");
         }
+        writtenCa = authorities;
         var secret = cluster.client()
                 .secrets()
                 .inNamespace(cluster.namespace())
@@ -43,11 +50,13 @@ final class ShellFile {
                 export QUORATE_SERVER=%s
                 export QUORATE_ENDPOINTS=%s
                 export QUORATE_TOKEN_FILE=%s
+                export QUORATE_ADMIN_CACERT=%s
                 export QUORATE_CLI_JVM_FLAGS='-Djdk.net.hosts.file=%s -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0'
                 """.formatted(
                         EnsembleNames.clientService(ensemble) + domain + EnsembleNames.CLIENT_PORT,
                         new ResourceNames(cluster.namespace(), ensemble).members() + domain + EnsembleNames.ADMIN_PORT,
                         token,
+                        https ? Files.writeString(temporary(EnsembleNames.CA_BUNDLE_KEY), authorities) : "",
                         folder.resolve("hosts")));
     }
 

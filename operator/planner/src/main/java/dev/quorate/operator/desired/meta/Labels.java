@@ -162,6 +162,12 @@ public final class Labels {
      */
     public static final String FULL_MEMORY_REQUEST = "quorate.dev/full-memory-request";
 
+    /** Annotation on data PVCs and bootstrapped Ensembles: the ensemble's {@link Defaults}. It never changes. */
+    public static final String DEFAULTS = "quorate.dev/defaults";
+
+    /** Annotation on Ensembles: further namespaces that the default NetworkPolicy admits, or {@code *} for no policy. */
+    public static final String CLIENT_NAMESPACES = EnsembleNames.CLIENT_NAMESPACES_ANNOTATION;
+
     /** Annotation on data PVCs: the member keeps its transaction log on a second PVC. It never changes. */
     public static final String SEPARATE_LOG = "quorate.dev/separate-log";
 

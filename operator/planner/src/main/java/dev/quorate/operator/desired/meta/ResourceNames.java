@@ -93,6 +93,10 @@ public record ResourceNames(String namespace, String ensemble) {
         return ensemble + "-members";
     }
 
+    public String defaultNetworkPolicy() {
+        return EnsembleNames.defaultNetworkPolicy(ensemble);
+    }
+
     public String serviceAccount() {
         return ensemble + "-members";
     }

@@ -3,6 +3,7 @@ package dev.quorate.operator.desired.storage;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -26,7 +27,8 @@ public final class Pvcs {
             EnsembleSpec spec,
             ClusterIdentity identity,
             int id,
-            boolean fullMemoryRequest) {
+            boolean fullMemoryRequest,
+            Defaults defaults) {
         List<OwnerReference> owners =
                 spec.storage().claimPolicy() == ClaimPolicy.Delete ? List.of(owner.reference()) : List.of();
         var annotations = new TreeMap<>(
@@ -40,6 +42,9 @@ public final class Pvcs {
         }
         if (fullMemoryRequest) {
             annotations.put(Labels.FULL_MEMORY_REQUEST, "true");
+        }
+        if (defaults.text() != null) {
+            annotations.put(Labels.DEFAULTS, defaults.text());
         }
         var labels = new TreeMap<>(Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
 

@@ -58,7 +58,7 @@ public final class TlsObjects {
     /**
      * Returns the data of the binding Secret.
      *
-     * @param authorities the CA bundle in base64, or null if no port uses TLS
+     * @param authorities the CA bundle in base64, or null if clients need none
      * @param secure whether the client port of every member accepts TLS
      */
     public static Map<String, String> bindingData(Secret binding, @Nullable String authorities, boolean secure) {

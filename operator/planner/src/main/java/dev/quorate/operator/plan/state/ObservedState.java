@@ -5,6 +5,7 @@ import dev.quorate.operator.desired.PodEquivalence;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -57,6 +58,7 @@ public record ObservedState(
      * @param levelHold why its rollout does not allow a raise of the feature level, or null
      * @param unreadableNamespaces those of {@code spec.tenants} that the operator does not watch, or may not read
      * @param certificateAssumed true only in a forecast, which reads no Secret
+     * @param defaults the stored ones, or those that a new ensemble will store. The spec includes their TLS
      */
     public record Resource(
             ResourceNames names,
@@ -66,14 +68,15 @@ public record ObservedState(
             @Nullable String rebootstrapToken,
             @Nullable LevelHold levelHold,
             List<String> unreadableNamespaces,
-            boolean certificateAssumed) {
+            boolean certificateAssumed,
+            Defaults defaults) {
         public Resource(
                 ResourceNames names,
                 Owner owner,
                 EnsembleSpec spec,
                 @Nullable String bootstrappedClusterId,
                 @Nullable String rebootstrapToken) {
-            this(names, owner, spec, bootstrappedClusterId, rebootstrapToken, null, List.of(), false);
+            this(names, owner, spec, bootstrappedClusterId, rebootstrapToken, null, List.of(), false, Defaults.NONE);
         }
     }
 
@@ -248,7 +251,23 @@ public record ObservedState(
                 ensemble.rebootstrapToken,
                 ensemble.levelHold,
                 ensemble.unreadableNamespaces,
-                ensemble.certificateAssumed);
+                ensemble.certificateAssumed,
+                ensemble.defaults);
+        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
+    }
+
+    /** Returns a copy with these defaults, also in its spec. */
+    public ObservedState with(Defaults defaults) {
+        var changed = new Resource(
+                names(),
+                owner(),
+                defaults.applyTo(spec()),
+                ensemble.bootstrappedClusterId,
+                ensemble.rebootstrapToken,
+                ensemble.levelHold,
+                ensemble.unreadableNamespaces,
+                ensemble.certificateAssumed,
+                defaults);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 
@@ -262,7 +281,8 @@ public record ObservedState(
                 ensemble.rebootstrapToken,
                 why,
                 ensemble.unreadableNamespaces,
-                ensemble.certificateAssumed);
+                ensemble.certificateAssumed,
+                ensemble.defaults);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 
@@ -276,7 +296,8 @@ public record ObservedState(
                 ensemble.rebootstrapToken,
                 ensemble.levelHold,
                 namespaces,
-                ensemble.certificateAssumed);
+                ensemble.certificateAssumed,
+                ensemble.defaults);
         return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
     }
 

@@ -1,7 +1,9 @@
 package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.TlsSpec;
+import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.desired.tls.TlsObjects;
@@ -43,6 +45,25 @@ public final class ObservedTls {
     /** Whether the spec asks for TLS, or a member still uses it. */
     public static boolean needsCertificate(ObservedState observed) {
         return observed.spec().tls() != null || isUsedByMembers(observed);
+    }
+
+    /**
+     * Whether the binding Secret is to hold the CA. Without client TLS it would mislead clients. An ensemble from before
+     * release 0.9.0 keeps one that it has, because scripts may read it for the admin port.
+     */
+    public static boolean publishesCa(ObservedState observed) {
+        boolean forClients = Stream.concat(Stream.of(TlsModes.of(observed.spec().tls())), modes(observed).stream())
+                .anyMatch(modes -> modes.clients() != ClientMode.Disabled);
+        return forClients
+                || (observed.ensemble().defaults() == Defaults.NONE
+                        && needsCertificate(observed)
+                        && isCaPublished(observed));
+    }
+
+    public static boolean isCaPublished(ObservedState observed) {
+        return secret(observed, observed.names().binding())
+                .filter(binding -> binding.getData().containsKey(TlsObjects.CA))
+                .isPresent();
     }
 
     /** Returns {@code spec.tls}, or the defaults while members still use TLS after it was removed. */

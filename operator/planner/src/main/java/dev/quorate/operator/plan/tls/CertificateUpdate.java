@@ -186,7 +186,7 @@ public final class CertificateUpdate {
         Secret binding = ObservedTls.secret(observed, observed.names().binding())
                 .filter(secret -> observed.owner().controls(secret.getMetadata()))
                 .orElse(null);
-        boolean needed = ObservedTls.needsCertificate(observed);
+        boolean needed = ObservedTls.publishesCa(observed);
         String authorities = ObservedTls.mounted(observed)
                 .filter(secret -> needed)
                 .map(secret -> secret.getData().get(TlsObjects.CA))

@@ -15,9 +15,11 @@ import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.state.TlsReport;
 import io.fabric8.kubernetes.api.model.Secret;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +53,12 @@ public final class TlsProgress {
                 current.map(bundle -> phase(observed, bundle))
                         .orElse(Phase.Missing)
                         .name(),
-                current.map(bundle -> bundle.notAfter().toString()).orElse(null));
+                current.map(bundle -> bundle.notAfter().toString()).orElse(null),
+                current.filter(bundle -> !ObservedTls.isCaPublished(observed))
+                        .map(bundle -> new String(
+                                Base64.getDecoder().decode(CertificateBundle.secretData(bundle.authorities())),
+                                StandardCharsets.US_ASCII))
+                        .orElse(null));
     }
 
     /** The modes of a port are declared in order, from plain text to TLS only. */
@@ -163,8 +170,11 @@ public final class TlsProgress {
                 phase == Phase.TrustingNewCa
                         ? "Members switch to a certificate from a new CA at "
                                 + CertificateUpdate.switchTime(observed, mounted, current)
-                                + " at the latest. Before then, clients must load ca.crt from Secret "
-                                + observed.names().binding()
+                                + " at the latest. Before then, "
+                                + (ObservedTls.publishesCa(observed)
+                                        ? "clients must load ca.crt from Secret "
+                                                + observed.names().binding()
+                                        : "your own callers of the admin port must load status.tls.adminCa")
                         : "Members use a certificate from the new CA, and trust the old CA until "
                                 + CertificateUpdate.overlapEnd(observed, mounted)));
     }

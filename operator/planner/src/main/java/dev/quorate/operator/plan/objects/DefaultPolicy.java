@@ -1,0 +1,188 @@
+package dev.quorate.operator.plan.objects;
+
+import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.PodTemplate;
+import dev.quorate.crds.ServiceTemplate;
+import dev.quorate.crds.TenantsSpec;
+import dev.quorate.crds.TlsSpec.ClientAuth;
+import dev.quorate.crds.TlsSpec.ClientMode;
+import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Defaults;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Selectors;
+import dev.quorate.operator.desired.network.NetworkPolicies;
+import dev.quorate.operator.desired.tls.TlsModes;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Decides whether an ensemble has the NetworkPolicy of its {@link Defaults}, and which namespaces that admits. */
+public final class DefaultPolicy {
+    /** In {@link Labels#CLIENT_NAMESPACES}, it turns the policy off. */
+    public static final String ANY = "*";
+
+    private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
+
+    private DefaultPolicy() {}
+
+    /** The annotation also asks for the policy. A mistyped one neither adds the policy nor removes it. */
+    public static boolean isWanted(ObservedState observed) {
+        boolean asked = observed.planningInputs().annotations().containsKey(Labels.CLIENT_NAMESPACES)
+                && (problem(observed).isEmpty() || live(observed).isPresent());
+        return (asked || observed.ensemble().defaults() == Defaults.ALL)
+                && yieldsTo(observed).isEmpty();
+    }
+
+    /** Returns how the Ensemble itself says who may connect, as a clause. */
+    public static Optional<String> yieldsTo(ObservedState observed) {
+        EnsembleSpec spec = observed.spec();
+        if (spec.networkPolicy() != null) {
+            return Optional.of("spec.networkPolicy is set");
+        }
+        if (Stream.ofNullable(spec.services())
+                .flatMap(services -> Stream.of(services.client(), services.leader()))
+                .filter(Objects::nonNull)
+                .anyMatch(ServiceTemplate::reachesOutside)) {
+            return Optional.of("spec.services exposes a Service outside the cluster");
+        }
+        if (requiresLogin(observed)) {
+            return Optional.of("clients must log in");
+        }
+        return entries(observed).contains(ANY)
+                ? Optional.of("the annotation " + Labels.CLIENT_NAMESPACES + " has " + ANY)
+                : Optional.empty();
+    }
+
+    /** Until the rolling update has ended, a member without the requirement runs or may come back. */
+    private static boolean requiresLogin(ObservedState observed) {
+        return Stream.of(
+                        Stream.of(PodInputs.of(observed.spec())),
+                        observed.pods().values().stream()
+                                .map(pod -> pod.origin().inputs()),
+                        observed.memberPvcs().stream().map(pvc -> pvc.recorded().inputs()))
+                .flatMap(inputs -> inputs)
+                .filter(Objects::nonNull)
+                .allMatch(DefaultPolicy::requiresLogin);
+    }
+
+    private static boolean requiresLogin(PodInputs inputs) {
+        TlsModes tls = PodInputs.tlsModes(inputs);
+        return (inputs.auth() != null && Boolean.TRUE.equals(inputs.auth().required()))
+                || (tls.clients() == ClientMode.Required && tls.clientAuth() == ClientAuth.Need);
+    }
+
+    public static NetworkPolicy policy(ObservedState observed) {
+        return NetworkPolicies.defaultPolicy(
+                observed.names(),
+                observed.owner(),
+                listed(observed),
+                observed.spec().tenants());
+    }
+
+    /** Returns the policy if it exists and is the ensemble's. */
+    public static Optional<HasMetadata> live(ObservedState observed) {
+        return observed.live("NetworkPolicy", observed.names().defaultNetworkPolicy())
+                .filter(policy -> OptionalObjects.isOurs(observed, policy));
+    }
+
+    /** Returns the valid names in the annotation. */
+    public static List<String> listed(ObservedState observed) {
+        return entries(observed).stream().filter(NAMESPACE.asMatchPredicate()).toList();
+    }
+
+    private static List<String> entries(ObservedState observed) {
+        String text = observed.planningInputs().annotations().getOrDefault(Labels.CLIENT_NAMESPACES, "");
+        return Stream.of(text.split(","))
+                .map(String::strip)
+                .filter(entry -> !entry.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the namespaces whose clients the policy admits, such as "the namespaces a, b". */
+    public static String describeAdmitted(ObservedState observed) {
+        TenantsSpec tenants = observed.spec().tenants();
+        List<String> names = Stream.concat(Stream.of(observed.names().namespace()), listed(observed).stream())
+                .distinct()
+                .toList();
+        return (names.size() == 1 ? "the namespace " : "the namespaces ")
+                + String.join(", ", names)
+                + (tenants == null ? "" : " and those of spec.tenants");
+    }
+
+    /** Reports an entry of the annotation that is left out. It blocks nothing else. */
+    public static Optional<Problem> problem(ObservedState observed) {
+        List<String> entries = entries(observed);
+        return entries.stream()
+                .filter(entry -> !entry.equals(ANY) && !NAMESPACE.matcher(entry).matches())
+                .findFirst()
+                .map(entry -> new Problem(
+                        Problem.Reason.InvalidSpec,
+                        "Entry " + (entries.indexOf(entry) + 1) + " of the annotation " + Labels.CLIENT_NAMESPACES
+                                + " is not the name of a namespace: list lowercase names, separated by commas"));
+    }
+
+    /** Whether the ensemble has stored no {@link Defaults} yet. */
+    public static boolean isUndecided(ObservedState observed) {
+        return observed.memberPvcs().isEmpty() && observed.ensemble().bootstrappedClusterId() == null;
+    }
+
+    /**
+     * Whether the policy is to go, and no policy of the ensemble takes its place. Any other policy that selects the members
+     * would then close the peer and admin ports, so the observed objects must include those of {@link #others}.
+     */
+    public static boolean isLeaving(ObservedState observed) {
+        return live(observed).isPresent()
+                && !isWanted(observed)
+                && observed.live("NetworkPolicy", observed.names().networkPolicy())
+                        .filter(own -> observed.spec().networkPolicy() != null && OptionalObjects.isOurs(observed, own))
+                        .isEmpty();
+    }
+
+    /** Returns the name of an observed policy that the ensemble's ports may depend on after its own has gone. */
+    public static Optional<String> other(ObservedState observed) {
+        List<NetworkPolicy> all = observed.objects().stream()
+                .filter(NetworkPolicy.class::isInstance)
+                .map(NetworkPolicy.class::cast)
+                .toList();
+        return others(observed, all).stream()
+                .map(policy -> policy.getMetadata().getName())
+                .findFirst();
+    }
+
+    /** Returns the ingress policies that select a member, and that no operator has created for this ensemble. */
+    public static List<NetworkPolicy> others(ObservedState observed, List<NetworkPolicy> policies) {
+        List<Map<String, String>> members = memberLabels(observed);
+        return policies.stream()
+                .filter(policy -> !OptionalObjects.hasOurLabels(observed, policy)
+                        && !policy.getSpec().getPolicyTypes().equals(List.of("Egress"))
+                        && members.stream()
+                                .anyMatch(labels ->
+                                        Selectors.matches(policy.getSpec().getPodSelector(), labels)))
+                .toList();
+    }
+
+    /** Returns the labels that members have or will have. */
+    private static List<Map<String, String>> memberLabels(ObservedState observed) {
+        var future = new HashMap<>(observed.owner().common().labels());
+        Optional.ofNullable(observed.spec().podTemplate())
+                .map(PodTemplate::labels)
+                .ifPresent(future::putAll);
+        future.putAll(Labels.common(observed.names()));
+        future.putAll(Map.of(Labels.MEMBER_ID, "1", Labels.VOTER, "true", Labels.ROLE, Labels.LEADER));
+        return Stream.concat(
+                        Stream.of(future),
+                        observed.objects().stream()
+                                .filter(object -> object.getKind().equals("Pod"))
+                                .map(pod -> pod.getMetadata().getLabels()))
+                .toList();
+    }
+}
