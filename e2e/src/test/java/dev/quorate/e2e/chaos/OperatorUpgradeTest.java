@@ -1,11 +1,13 @@
 package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.Release;
 import dev.quorate.localcluster.Cluster;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.nio.file.Path;
@@ -16,8 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests an upgrade of the operator's chart from the last release, while an Ensemble that the release created is under
- * load. The upgrade must restart no member.
+ * Tests an upgrade of the operator's chart from the last release, and its rollback, while an Ensemble is under load.
  */
 @Tag("cluster")
 @Tag("timed")
@@ -27,7 +28,7 @@ class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 
     @Test
-    void chartUpgradeRestartsNoMember(@TempDir Path folder) throws Exception {
+    void upgradeAndRollbackOfTheChartRestartNoMember(@TempDir Path folder) throws Exception {
         Release release = Release.last();
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
@@ -41,6 +42,16 @@ class OperatorUpgradeTest {
                 ensemble.awaitSettled(3);
             });
             assertThat(ensemble.uids()).isEqualTo(before);
+            assertThat(cluster.client()
+                            .network()
+                            .v1()
+                            .networkPolicies()
+                            .inNamespace(cluster.namespace())
+                            .withLabel(Labels.ENSEMBLE)
+                            .list()
+                            .getItems())
+                    .as("policies that would cut off clients")
+                    .isEmpty();
             ensemble.scenario("the image and the empty template removed from the spec", () -> {
                 ensemble.change("{\"image\":null,\"podTemplate\":null}");
                 ensemble.awaitSettled(3);
@@ -54,8 +65,52 @@ class OperatorUpgradeTest {
             assertThat(ensemble.uids()).hasSize(3).doesNotContainAnyElementsOf(before);
             String version = BuildInfo.load().version();
             ensemble.awaitStatus(status -> version.equals(status.version()));
+
+            var upgraded = ensemble.uids();
+            ensemble.scenario("the chart rolled back", () -> rollBack(cluster, ensemble));
+            assertThat(ensemble.uids()).isEqualTo(upgraded);
+            ensemble.scenario("members rolled back", () -> {
+                ensemble.change("{\"image\":\"" + serverImage(cluster, release) + "\"}");
+                ensemble.awaitSettled(3);
+            });
+            ensemble.awaitStatus(status -> release.version().equals(status.version()));
             ensemble.finish();
         }
+    }
+
+    /** The last release knows no default for TLS, and switches it off in rolling updates. */
+    @Test
+    void rollbackKeepsTheQuorumOfANewEnsemble(@TempDir Path folder) throws Exception {
+        try (var cluster = Clusters.open(folder);
+                var ensemble = new LoadedEnsemble(cluster, "zk")) {
+            cluster.startOperator();
+            ensemble.createWithoutSleep(3);
+            ensemble.start(3, CLIENTS);
+            assertThat(ensemble.status().tls()).isNotNull();
+            ensemble.scenario("the chart rolled back", () -> {
+                rollBack(cluster, ensemble);
+                ensemble.awaitStatus(status -> status.tls() == null && ensemble.isSettled(status, 3));
+            });
+            ensemble.finish();
+        }
+    }
+
+    private static void rollBack(Cluster cluster, LoadedEnsemble ensemble) {
+        cluster.startOlderOperator(Release.last().version());
+        // A replica of this build could otherwise still be the one that reports the change.
+        await().atMost(LoadedEnsemble.LIMIT)
+                .until(() -> cluster
+                        .client()
+                        .pods()
+                        .inNamespace(cluster.namespace())
+                        .withLabel("app.kubernetes.io/name", "quorate-operator")
+                        .list()
+                        .getItems()
+                        .stream()
+                        .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
+                        .allMatch(image -> image.endsWith(":" + Release.last().version())));
+        ensemble.change("{\"readyTimeoutSeconds\":302}");
+        ensemble.awaitSettled(3);
     }
 
     private static String serverImage(Cluster cluster, Release release) {
