@@ -204,6 +204,23 @@ class LoneMembersTest {
     }
 
     @Test
+    void restoredMemberAddsHigherAndLowerIds(@TempDir Path folder) throws Exception {
+        hosts.list(2);
+        hosts.start(2);
+        hosts.create(2, "/of-2");
+        hosts.quorate(2, "backup", folder.resolve("zk.qbk")).assertExit(ExitCode.OK);
+        hosts.wipe(2);
+        hosts.quorate(2, "restore", folder.resolve("zk.qbk"), "--config", hosts.writeConfig(2))
+                .assertExit(ExitCode.OK);
+        hosts.start(2);
+
+        hosts.list(1, 2, 3);
+        hosts.start(1, 2, 3);
+        assertGrows();
+        assertThat(hosts.create(1, "/of-2")).isFalse();
+    }
+
+    @Test
     void toolGivesAStandaloneMemberItsAddress() throws Exception {
         hosts.start(1);
         assertThat(hosts.quorate(1, "members", "--add", hosts.line(1)).assertExit(ExitCode.OK))

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.config;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MigrationStatus;
+import dev.quorate.ensemble.member.port.ClientPortListener;
 import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
@@ -14,7 +15,6 @@ import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.PeerSettings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
 
 /** Derives the settings of the storage, the protocol and the member from a {@link Config}. */
 public final class ComponentSettings {
@@ -47,7 +47,7 @@ public final class ComponentSettings {
     }
 
     public static MemberSettings member(
-            Config config, LiveSettings live, IntConsumer clientPortListener, ClientSecurity security) {
+            Config config, LiveSettings live, ClientPortListener clientPortListener, ClientSecurity security) {
         int id = config.identity().id();
         List<ServerLine> lines = config.servers().stream()
                 .map(server ->

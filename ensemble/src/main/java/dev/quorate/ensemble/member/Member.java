@@ -115,7 +115,7 @@ public final class Member implements Loop.Handler {
         forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
         growth = lines == null
                 ? null
-                : new FirstGrowth(lines.lines(), context, driver, replica, membership, this::submit);
+                : new FirstGrowth(lines.lines(), lines.inquiries(), context, driver, replica, membership, this::submit);
         capacity = new TreeCapacity(settings, replica, forwarder, transport);
         levelRaiser = new LevelRaiser(context, driver, replica, capacity, this::submit);
         digests = new DigestMonitor(context, driver, replica);

@@ -25,6 +25,9 @@ public final class ListeningPort {
     private final Executor loop;
     private volatile @Nullable InetSocketAddress target;
     private volatile @Nullable Channel listening;
+    /** The bind of {@link #alsoListenOn}, which may be pending or have failed. */
+    private volatile @Nullable ChannelFuture second;
+
     private volatile boolean closed;
 
     /**
@@ -67,11 +70,52 @@ public final class ListeningPort {
         }
     }
 
-    /** Moves to another port of the same address. */
+    /** Moves to another port of the same address, and closes that of {@link #alsoListenOn}. */
     public void moveTo(int port) {
+        closeSecond();
         var previous = target;
         if (previous != null && previous.getPort() != port) {
             moveTo(new InetSocketAddress(previous.getAddress(), port));
+        }
+    }
+
+    /**
+     * Opens a second port of the same address, in place of an earlier one. It tries only once, because a port that is in
+     * use belongs to another program, which must find it free after a restart.
+     */
+    public void alsoListenOn(int published) {
+        closeSecond();
+        var own = target;
+        if (closed || own == null || own.getPort() == published) {
+            return;
+        }
+        ChannelFuture bound = bootstrap.bind(new InetSocketAddress(own.getAddress(), published));
+        second = bound;
+        bound.addListener(_ -> loop.execute(() -> {
+            if (bound.equals(second)) {
+                warnOfTwoPorts(own.getPort(), published, bound);
+            }
+        }));
+    }
+
+    private void warnOfTwoPorts(int own, int published, ChannelFuture bound) {
+        LOG.warn(
+                "The config file has port {} for {}, but the ensemble publishes port {} for this member. {}. Correct the"
+                        + " file, or apply it with 'quorate members --config'",
+                own,
+                audience,
+                published,
+                bound.isSuccess()
+                        ? "Listening on both"
+                        : "The published port cannot be opened: " + bound.cause().getMessage());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
+    private void closeSecond() {
+        var bound = second;
+        second = null;
+        if (bound != null) {
+            bound.addListener(_ -> bound.channel().close());
         }
     }
 
@@ -84,6 +128,7 @@ public final class ListeningPort {
     /** Called by the shutdown thread. */
     public void close() {
         closed = true;
+        closeSecond();
         var channel = listening;
         if (channel != null) {
             channel.close().awaitUninterruptibly();

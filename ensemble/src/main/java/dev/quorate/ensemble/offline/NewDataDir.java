@@ -125,6 +125,9 @@ public final class NewDataDir implements Closeable {
         }
         int highestId = members.stream().mapToInt(ConfigMember::id).reduce(0, Math::max);
         apply(state, epoch, LEADER, new Command.Recover(level, highestId, configured));
+        if (member.servers().size() == 1 && member.number() > 1) {
+            state.resetConfigurationVersion(); // or servers with lower ids would count as removed
+        }
         List<InitialMember> voters = configured.stream()
                 .filter(ConfigMember::voter)
                 .map(voter -> new InitialMember(voter.id(), voter.incarnation()))

@@ -176,11 +176,12 @@ public final class Server implements AutoCloseable {
                         config.servers(),
                         lineFile,
                         transport,
-                        clusterId -> restart.complete(current -> yieldTo(current, clusterId)));
+                        clusterId -> restart.complete(current -> yieldTo(current, clusterId)),
+                        lost -> RecoverySteps.of(config, lost));
         security = new SecurityServices(config, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         var context = new MemberContext(
-                ComponentSettings.member(config, live, this::clientPort, security.forClients()),
+                ComponentSettings.member(config, live, this::onClientPortPublished, security.forClients()),
                 storage,
                 transport,
                 clock,
@@ -400,8 +401,12 @@ public final class Server implements AutoCloseable {
         return tls.status(clients.securePort(), traffic.plainSessions(), traffic.tlsSessions());
     }
 
-    private void clientPort(int port) {
-        clients.moveTo(port);
+    private void onClientPortPublished(int port, boolean moves) {
+        if (moves) {
+            clients.moveTo(port);
+        } else {
+            clients.alsoListenOn(port);
+        }
     }
 
     /** Returns the loop that owns the member. */

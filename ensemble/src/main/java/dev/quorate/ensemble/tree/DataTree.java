@@ -232,6 +232,11 @@ public final class DataTree {
         return state.membership == null ? null : state.membership.configuration();
     }
 
+    /** Gives the configuration a bootstrap's version. It is no transaction, so no member may have this tree yet. */
+    public void resetConfigurationVersion() {
+        applier.resetConfigurationVersion();
+    }
+
     /** Returns a hash of the replicated state. It is equal on all members at the same zxid. */
     public long digest() {
         return state.digest();

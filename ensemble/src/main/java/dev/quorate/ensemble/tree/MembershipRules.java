@@ -123,6 +123,10 @@ final class MembershipRules {
                 : new Outcome.ChangeDone(change.origin(), change.seq(), fail(ErrorCode.NEW_CONFIG_NO_QUORUM));
     }
 
+    void resetVersion() {
+        install(current().configuration().asFirst());
+    }
+
     private Membership current() {
         Membership current = state.membership;
         if (current == null) {

@@ -73,6 +73,10 @@ final class TxnApplier {
         state.setChildren(parent, 0, Znode.children(state.znodes.node(parent)) + 1, 0, parentHash);
     }
 
+    void resetConfigurationVersion() {
+        membership.resetVersion();
+    }
+
     Outcome apply(Txn txn) {
         caller = txn.caller();
         confinement = state.confinement(caller);

@@ -27,6 +27,9 @@ public record Configuration(
         List<ConfigMember> members,
         @Nullable List<ConfigMember> next) {
 
+    /** The version that a bootstrap sets. */
+    private static final long FIRST_VERSION = Zxid.of(1, 1);
+
     /** A condition on one voter's disk, such as having acknowledged an epoch. */
     @FunctionalInterface
     public interface Holder {
@@ -87,6 +90,11 @@ public record Configuration(
         return new Configuration(zxid, newLevel, Math.max(highestId, highestId(newMembers)), newMembers, null);
     }
 
+    /** Returns this configuration as if a bootstrap had set it. See {@link #hasAlwaysBeenAlone}. */
+    public Configuration asFirst() {
+        return new Configuration(FIRST_VERSION, level, highestId, members, next);
+    }
+
     public boolean isJoint() {
         return next != null;
     }
@@ -128,7 +136,7 @@ public record Configuration(
         return version != 0
                 && next == null
                 && members.size() == 1
-                && (members.getFirst().address().isEmpty() || version == Zxid.of(1, 1));
+                && (members.getFirst().address().isEmpty() || version == FIRST_VERSION);
     }
 
     /** Returns whether this id belongs to a former member. Ids only increase and are never reused. */

@@ -1,6 +1,9 @@
 package dev.quorate.ensemble.member.membership;
 
+import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberContext;
+import dev.quorate.ensemble.member.port.Transport.PeerAddress;
+import dev.quorate.ensemble.member.port.TreeInquiries;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -14,7 +17,10 @@ import dev.quorate.ensemble.tree.model.ServerLines;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 
@@ -23,13 +29,18 @@ import org.slf4j.Logger;
  * hide a single point of failure. No reconfig can have outdated the file of such a member.
  *
  * <p>It sends one ordinary reconfig for the present version of the configuration, so of this request and an
- * administrator's at most one succeeds. Invariant: the request takes no vote away, and excludes no server.
+ * administrator's at most one succeeds. Invariant: the request takes no vote away, excludes no server, and lists each
+ * other voter at an address where it has answered.
  */
 public final class FirstGrowth {
     /** Two voters tolerate no failure either, and have twice the chance of one. */
     private static final int MIN_VOTERS = 3;
 
+    private static final int ASK_INTERVAL_MS = 1000;
+
     private final int id;
+    private final Clock clock;
+    private final TreeInquiries inquiries;
     private final Logger log;
     private final PeerDriver driver;
     private final Replica replica;
@@ -42,18 +53,28 @@ public final class FirstGrowth {
     /** The voters, and the observers that could not join later, because a new id must exceed all earlier ones. */
     private final List<ServerLine> target;
 
+    /** The other voters that have not answered at their listed addresses. One that dialed may be in sync all the same. */
+    private final Set<ServerLine> unconfirmed = new LinkedHashSet<>();
+
+    private final Set<ServerLine> asking = new HashSet<>();
+    private final Set<ServerLine> reported = new HashSet<>();
+    private long nextAskMs = Long.MIN_VALUE;
+
     /** False if the lines ask for no growth, while a request is unanswered, and once the lines have been refused. */
     private boolean mayRequest;
 
     /** @param submitter submits a command on behalf of the ensemble */
     public FirstGrowth(
             List<ServerLine> lines,
+            TreeInquiries inquiries,
             MemberContext context,
             PeerDriver driver,
             Replica replica,
             LocalMembership membership,
             BiConsumer<Command, OutcomeCallback> submitter) {
         this.id = context.settings().id();
+        this.clock = context.clock();
+        this.inquiries = inquiries;
         this.log = context.log();
         this.driver = driver;
         this.replica = replica;
@@ -65,10 +86,11 @@ public final class FirstGrowth {
                 .toList();
         highestVoter = voters.stream().reduce(id, Math::max);
         target = lines.stream().filter(line -> line.id() <= highestVoter).toList();
+        lines.stream().filter(line -> line.id() != id && !line.observer()).forEach(unconfirmed::add);
         mayRequest = voters.size() >= MIN_VOTERS && voters.contains(id);
     }
 
-    /** Only an input can make the growth possible, so this needs no tick. */
+    /** This needs no tick of its own: a leader with learners has a batch for each heartbeat. */
     public void endBatch() {
         Membership membership = mayRequest ? replica.tree().membership() : null;
         if (membership == null
@@ -81,10 +103,37 @@ public final class FirstGrowth {
         if (!view.inSync() || !hasAllVoters(view) || wouldExcludeLearner(view)) {
             return;
         }
+        askUnconfirmed();
         List<ServerLine> lines =
                 target.stream().map(local.addressBook()::withOwnHost).toList();
-        if (lines.stream().noneMatch(line -> ServerLine.isWildcard(line.host()))) {
+        if (unconfirmed.isEmpty() && lines.stream().noneMatch(line -> ServerLine.isWildcard(line.host()))) {
             request(lines, membership.configuration());
+        }
+    }
+
+    private void askUnconfirmed() {
+        if (clock.monotonicMs() < nextAskMs) {
+            return;
+        }
+        nextAskMs = clock.monotonicMs() + ASK_INTERVAL_MS;
+        for (ServerLine line : List.copyOf(unconfirmed)) {
+            if (asking.add(line)) {
+                var address = new PeerAddress(line.id(), line.host(), line.peerPort());
+                inquiries.ask(address, answer -> onAnswer(line, answer != null && !answer.separate()));
+            }
+        }
+    }
+
+    private void onAnswer(ServerLine line, boolean found) {
+        asking.remove(line);
+        if (found) {
+            unconfirmed.remove(line);
+        } else if (reported.add(line)) {
+            log.warn(
+                    "Not growing yet: {} is in sync, but does not answer at {}, its address in this member's config file."
+                            + " Correct the line and restart this member, or let it reach that address",
+                    ServerLine.key(line.id()),
+                    line.peerAddress());
         }
     }
 

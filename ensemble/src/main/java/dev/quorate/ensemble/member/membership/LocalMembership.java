@@ -28,6 +28,12 @@ public final class LocalMembership {
     private String clusterId;
     private boolean bootstrapped;
     private String clientAddress;
+    /** The client port that the configuration last had for this member; 0 if none. */
+    private int publishedPort;
+
+    private boolean hasBeenInSync;
+    /** Whether the next configuration may come from another member's file, by a bootstrap or a first growth. */
+    private boolean awaitsLinesOfAPeer = true;
 
     /** @param initial the members in the config file */
     public LocalMembership(MemberContext context, Configuration initial) {
@@ -62,6 +68,7 @@ public final class LocalMembership {
     }
 
     public void setInSync(boolean inSync) {
+        hasBeenInSync |= inSync;
         addressBook.setInSync(inSync);
     }
 
@@ -90,15 +97,21 @@ public final class LocalMembership {
 
     public void onConfigurationChanged(Configuration configuration) {
         ConfigMember self = configuration.member(context.settings().id());
-        addressBook.inForce(
-                PeerAddressBook.directory(configuration), self == null && mayHaveStayedAlone(configuration));
+        boolean followsLoneVoter = self == null && mayHaveStayedAlone(configuration);
+        addressBook.inForce(PeerAddressBook.directory(configuration), followsLoneVoter);
+        // Only a reconfig while this member runs closes the port of its own file.
+        boolean isReconfig = hasBeenInSync && !awaitsLinesOfAPeer;
+        awaitsLinesOfAPeer = configuration.version() == 0 || followsLoneVoter;
         if (self == null || self.address().isEmpty()) {
             return;
         }
         ServerLine line = InitialConfiguration.parseLine(self.id(), self.address());
         if (line.clientPort() > 0) {
             clientAddress = line.clientAddress();
-            context.settings().clientPort().accept(line.clientPort());
+            if (line.clientPort() != publishedPort) {
+                publishedPort = line.clientPort();
+                context.settings().clientPort().onPublished(publishedPort, isReconfig);
+            }
         }
     }
 

@@ -14,15 +14,23 @@ import dev.quorate.ensemble.zab.Exclusion;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Compares the {@code server.N} lines that an administrator maintains with the ensemble. It supplies the member's state
  * to {@link ServerLineEdits} and {@link SeparateTreeGuard}. Its work can wait for the tick of the next heartbeat.
  */
 public final class ServerLineMonitor {
-    /** @param restartIn restarts the halted member with an empty disk that has this cluster id */
+    /**
+     * @param restartIn restarts the halted member with an empty disk that has this cluster id
+     * @param recoverySteps says how an administrator recovers this member after the loss of those members
+     */
     public record Setup(
-            List<ServerLine> lines, ServerLineRecord record, TreeInquiries inquiries, Consumer<String> restartIn) {}
+            List<ServerLine> lines,
+            ServerLineRecord record,
+            TreeInquiries inquiries,
+            Consumer<String> restartIn,
+            Function<List<Integer>, String> recoverySteps) {}
 
     /**
      * @param unapplied the ids of the lines whose edit has had no effect
@@ -41,6 +49,7 @@ public final class ServerLineMonitor {
     private final LocalMembership membership;
     private final ServerLineEdits edits;
     private final SeparateTreeGuard guard;
+    private final UnlistedVotersLog unlistedVoters;
 
     private List<Integer> unapplied = List.of();
     private long comparedVersion;
@@ -57,6 +66,7 @@ public final class ServerLineMonitor {
         edits = new ServerLineEdits(id, setup.lines(), setup.record());
         guard = new SeparateTreeGuard(
                 id, setup.lines(), new Guarded(), setup.inquiries(), context.clock(), context.log());
+        unlistedVoters = new UnlistedVotersLog(id, setup, driver, context.log());
     }
 
     /** Must be called in the input that starts the protocol. */
@@ -69,6 +79,7 @@ public final class ServerLineMonitor {
     public void tick(boolean inSync, long nowMs) {
         compare(inSync);
         guard.tick(nowMs);
+        unlistedVoters.tick(inSync, nowMs);
     }
 
     public boolean holdsProposals() {

@@ -11,7 +11,6 @@ import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.TxnFlags;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.List;
-import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
@@ -38,7 +37,7 @@ public final class MemberSettings {
     private final long logQueueBytes;
     private final IntToLongFunction treeBytes;
     private final long treeHeapBytes;
-    private final IntConsumer clientPortListener;
+    private final ClientPortListener clientPortListener;
     private final FeatureLevels levels;
     private final String release;
     private final ClientSecurity security;
@@ -184,8 +183,7 @@ public final class MemberSettings {
         return Math.max(0, treeHeapBytes - usedBytes);
     }
 
-    /** Returns the listener that receives, on the loop, this member's client port in the current configuration. */
-    public IntConsumer clientPort() {
+    public ClientPortListener clientPort() {
         return clientPortListener;
     }
 
@@ -289,7 +287,7 @@ public final class MemberSettings {
         private long logQueueBytes;
         private IntToLongFunction treeBytes;
         private long treeHeapBytes;
-        private IntConsumer clientPortListener = port -> {};
+        private ClientPortListener clientPortListener = (_, _) -> {};
         private FeatureLevels levels = FeatureLevels.SUPPORTED;
         private String release = "";
         private ClientSecurity security = ClientSecurity.NONE;
@@ -340,7 +338,7 @@ public final class MemberSettings {
             return this;
         }
 
-        public Builder clientPortListener(IntConsumer clientPortListener) {
+        public Builder clientPortListener(ClientPortListener clientPortListener) {
             this.clientPortListener = clientPortListener;
             return this;
         }

@@ -186,6 +186,11 @@ public final class ClientServer implements AutoCloseable {
         port.moveTo(number);
     }
 
+    /** Opens the published port beside that of the config file, if it differs and is free. Runs on the loop. */
+    public void alsoListenOn(int published) {
+        port.alsoListenOn(published);
+    }
+
     /**
      * Changes the limit for new connections. Open connections stay open.
      *

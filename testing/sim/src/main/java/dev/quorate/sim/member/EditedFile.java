@@ -9,16 +9,19 @@ import dev.quorate.ensemble.tree.model.ServerLine;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Server lines that an administrator maintains. A run has one tree, so no server answers an inquiry about another. */
+/** Server lines that an administrator maintains. A run has one tree, so only the member's learners answer an inquiry. */
 final class EditedFile implements ServerLineRecord, TreeInquiries {
     private final List<ServerLine> lines;
+    private final IntPredicate isLearner;
     private @Nullable Map<Integer, String> recorded;
 
-    EditedFile(List<ServerLine> lines) {
+    EditedFile(List<ServerLine> lines, IntPredicate isLearner) {
         this.lines = lines;
+        this.isLearner = isLearner;
     }
 
     List<MemberSettings.ServerLine> settings() {
@@ -29,9 +32,10 @@ final class EditedFile implements ServerLineRecord, TreeInquiries {
     }
 
     ServerLineMonitor.Setup setup() {
-        return new ServerLineMonitor.Setup(lines, this, this, clusterId -> {
+        Consumer<String> restartIn = clusterId -> {
             throw new IllegalStateException("A member yields without an answer from " + clusterId);
-        });
+        };
+        return new ServerLineMonitor.Setup(lines, this, this, restartIn, _ -> "");
     }
 
     @Override
@@ -49,6 +53,6 @@ final class EditedFile implements ServerLineRecord, TreeInquiries {
 
     @Override
     public void ask(Transport.PeerAddress server, Consumer<@Nullable Answer> onDone) {
-        onDone.accept(null);
+        onDone.accept(isLearner.test(server.id()) ? new Answer("", TreeUse.NONE, false) : null);
     }
 }

@@ -144,7 +144,7 @@ public final class SimMember {
 
     /** Replaces the lines of its config file, which it compares with the ensemble from its next start on. */
     public void editServerLines(List<ServerLine> lines) {
-        editedFile = new EditedFile(lines);
+        editedFile = new EditedFile(lines, this::hasLearner);
         serverLines = editedFile.settings();
     }
 
@@ -203,6 +203,12 @@ public final class SimMember {
     /** Whether it is part of an established quorum now. */
     public boolean isInSync() {
         return process != null && process.isLoaded() && process.status().peer().inSync();
+    }
+
+    private boolean hasLearner(int learner) {
+        return process != null
+                && process.isLoaded()
+                && process.status().peer().learners().stream().anyMatch(each -> each.id() == learner);
     }
 
     /** Whether it is an established leader. */
