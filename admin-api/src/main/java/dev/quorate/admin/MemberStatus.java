@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @param twins the twins that the member has refused in the last 30 s
  * @param dialFailures why the member gets no link to some peers; null before release 0.9.0
  * @param serverLines how the config file compares with the ensemble; null under the operator
+ * @param shuttingDown true after SIGTERM, while the member still serves; otherwise absent
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 @Builder(style = BuilderStyle.STAGED)
@@ -113,6 +114,10 @@ public record MemberStatus(
         List<DialFailure> dialFailures,
 
         @MayBeNull @Nullable ServerLines serverLines,
+
+        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Boolean shuttingDown,
+
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */

@@ -60,12 +60,14 @@ public final class DropIn {
             return HealthCheck.ask(config);
         }
         try {
-            return HealthCheck.exchange(config.ports().client(), "srvr")
+            var address = config.ports().client();
+            var mode = HealthCheck.exchange(address, "srvr")
                     .lines()
                     .filter(line -> line.startsWith("Mode: "))
-                    .findFirst()
-                    .map(mode -> new HealthCheck.Result(true, mode))
-                    .orElse(new HealthCheck.Result(false, NOT_RUNNING + " The member has no quorum."));
+                    .findFirst();
+            return mode.isPresent()
+                    ? new HealthCheck.Result(true, mode.orElseThrow())
+                    : new HealthCheck.Result(false, NOT_RUNNING + " " + HealthCheck.whyNotServing(address) + ".");
         } catch (IOException failed) {
             return new HealthCheck.Result(false, NOT_RUNNING + " " + failed.getMessage());
         }

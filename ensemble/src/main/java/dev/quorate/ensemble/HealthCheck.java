@@ -3,6 +3,7 @@ package dev.quorate.ensemble;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.admin.Routes;
+import dev.quorate.ensemble.admin.FourLetterWords;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.Config.Imitation;
 import dev.quorate.ensemble.config.ConfigException;
@@ -59,7 +60,7 @@ public final class HealthCheck {
             if (admin == null) {
                 var answer = exchange(address, "srvr");
                 boolean serving = answer.contains("\nMode: ") && !answer.contains("\nMode: read-only");
-                return new Result(serving, serving ? "ok" : "The member has no quorum");
+                return new Result(serving, serving ? "ok" : whyNotServing(address));
             }
             var answer = exchange(address, "GET " + Routes.READINESS + " HTTP/1.0\r\n\r\n");
             return new Result(
@@ -68,6 +69,13 @@ public final class HealthCheck {
         } catch (IOException failed) {
             return new Result(false, "The member does not answer on port " + address.getPort() + ": " + failed);
         }
+    }
+
+    /** Explains an answer to {@code srvr} that has no mode. */
+    static String whyNotServing(InetSocketAddress clientAddress) throws IOException {
+        return exchange(clientAddress, FourLetterWords.IS_SHUTTING_DOWN).equals("yes")
+                ? "The member is shutting down"
+                : "The member has no quorum";
     }
 
     static String exchange(InetSocketAddress listening, String request) throws IOException {

@@ -20,6 +20,13 @@ final class MemberProblems {
                         member.id(),
                         member.name() + " does not respond: " + silence.error(),
                         afterSilence(silence, platform)));
+            case Answer _
+            when member.terminating() && platform == Platform.HOSTS ->
+                List.of(Problem.failure(
+                        Code.MemberUnreachable,
+                        member.id(),
+                        member.name() + " is shutting down",
+                        "Wait until its next process serves before you stop another member."));
             case Answer answer -> of(member, answer, all, platform);
         };
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id null for an endpoint that does not respond and belongs to no known member
  * @param name the subject of a sentence, such as {@code Member 2}
- * @param terminating whether its Pod is being deleted
+ * @param terminating whether its Pod is being deleted, or it says that it is shutting down
  * @param node the host or the Kubernetes node, or null if it is not known
  * @param zone null if it is not known
  */

@@ -68,7 +68,8 @@ final class Observations {
                 report.id(),
                 report.id() == null ? Objects.requireNonNull(report.endpoint()).name() : "Member " + report.id(),
                 configured != null && configured.role().equals(MemberStatus.Member.VOTER),
-                report.endpoint() != null && report.endpoint().terminating(),
+                (report.endpoint() != null && report.endpoint().terminating())
+                        || (status != null && Boolean.TRUE.equals(status.shuttingDown())),
                 node(report, configured),
                 zone(status),
                 status == null

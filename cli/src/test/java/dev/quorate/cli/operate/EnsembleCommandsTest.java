@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,25 @@ class EnsembleCommandsTest {
                 assertThat(ensemble.status(handOver.get("leader").asInt()).role())
                         .isEqualTo(MemberStatus.Role.LEADER);
             }
+        }
+    }
+
+    @Test
+    void statusCountsNoMemberThatIsShuttingDown(@TempDir Path folder) throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 3, "quorate.drainMs=600000")) {
+            Cli cli = ensemble.cli();
+            int id = ensemble.follower(0);
+            CompletableFuture<Void> draining;
+            try (var lastClient = Session.open(ensemble.clientAddress(id), null, new Login.Anonymous(), LIMIT)) {
+                draining = CompletableFuture.runAsync(() -> ensemble.stop(id));
+                await().atMost(LIMIT).untilAsserted(() -> {
+                    Cli.Run status = cli.start("status").exits(ExitCode.UNHEALTHY);
+                    assertThat(status.out()).contains("Member " + id + " is shutting down");
+                    assertThat(status.err()).contains("still survives: 0 members");
+                });
+                assertThat(lastClient.zooKeeper().exists("/", false)).isNotNull();
+            }
+            assertThat(draining).succeedsWithin(LIMIT);
         }
     }
 

@@ -50,7 +50,7 @@ public final class CommandPages {
         ALWAYS
     }
 
-    /** @param names the primary name, followed by its aliases */
+    /** @param names the primary name, followed by its aliases, of which the four-letter word is the last */
     private record Page(List<String> names, Function<MemberView, Map<String, ?>> fields, Set<Trait> traits) {}
 
     /** Jackson loads many classes, so this happens at the first request. */
@@ -141,7 +141,7 @@ public final class CommandPages {
     }
 
     private static String render(Page page, String name, MemberView view) {
-        return view.acceptsClients() || view.isReadOnly() || page.traits().contains(Trait.ALWAYS)
+        return view.answers(page.names().getLast()) || page.traits().contains(Trait.ALWAYS)
                 ? json(page.fields().apply(view), page.names().getFirst(), null)
                 : json(Map.of(), name, Diagnostics.NOT_SERVING);
     }

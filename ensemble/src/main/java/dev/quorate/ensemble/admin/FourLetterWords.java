@@ -16,6 +16,9 @@ import java.util.function.Consumer;
  * expects {@code stat} to begin with "Zookeeper version:", and monitors parse {@code srvr} and {@code mntr} by line.
  */
 public final class FourLetterWords {
+    /** For the image's checks, which may have only the client port: "yes" if the member is shutting down, else "no". */
+    public static final String IS_SHUTTING_DOWN = "issd";
+
     private static final Set<String> LONG_ANSWERS = Set.of("stat", "cons", "dump", "wchc", "wchp");
 
     private final Diagnostics member;
@@ -48,6 +51,7 @@ public final class FourLetterWords {
         return listed.contains(word)
                 || listed.contains("*")
                 || word.equals("srvr")
+                || word.equals(IS_SHUTTING_DOWN)
                 || (word.equals("isro") && member.settings().get(Settings.READ_ONLY_MODE));
     }
 
@@ -58,8 +62,9 @@ public final class FourLetterWords {
             case "gtmk" -> Long.toString(member.traceMask);
             case "stmk" -> setTraceMask(argument);
             case "isro" -> view.isReadOnly() ? "ro" : view.acceptsClients() ? "rw" : "null";
+            case IS_SHUTTING_DOWN -> view.shuttingDown() ? "yes" : "no";
             default ->
-                view.acceptsClients() || view.isReadOnly()
+                view.answers(word)
                         ? renderWhileServing(word, view)
                         : Diagnostics.NOT_SERVING + "\n";
         };

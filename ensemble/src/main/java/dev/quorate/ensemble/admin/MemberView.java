@@ -46,6 +46,15 @@ public record MemberView(
         return isServing() && separateTrees().isEmpty();
     }
 
+    /**
+     * Returns whether a four-letter word that needs a serving member gets its answer. Restart scripts wait for a mode in
+     * {@code srvr} or {@code stat}, and must not get it from the process that they have stopped.
+     */
+    boolean answers(String word) {
+        boolean awaitedByScripts = word.equals("srvr") || word.equals("stat");
+        return (acceptsClients() || isReadOnly()) && !(shuttingDown && awaitedByScripts);
+    }
+
     private List<Integer> separateTrees() {
         var lines = status.serverLines();
         return lines == null ? List.of() : lines.separateTrees();

@@ -125,6 +125,7 @@ final class StatusPage {
                         .toList())
                 .dialFailures(dialFailures.get())
                 .serverLines(serverLines(view.status().serverLines()))
+                .shuttingDown(view.shuttingDown() ? true : null)
                 .build();
     }
 

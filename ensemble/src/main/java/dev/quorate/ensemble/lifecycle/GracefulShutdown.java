@@ -119,17 +119,11 @@ public final class GracefulShutdown {
         };
     }
 
+    /** A stalled loop uses up the limit, and does not shorten it. */
     private void await(Predicate<MemberView> condition, int limitMs) throws InterruptedException {
         long endMs = elapsedMs() + limitMs;
-        while (elapsedMs() < endMs) {
-            Optional<MemberView> observed = ask(observe, LOOP_LIMIT_MS);
-            if (observed.isEmpty()) {
-                LOG.warn(
-                        "This member is too busy to report its state within {} ms; continuing the shutdown",
-                        LOOP_LIMIT_MS);
-                return;
-            }
-            if (condition.test(observed.get())) {
+        for (long leftMs = limitMs; leftMs > 0; leftMs = endMs - elapsedMs()) {
+            if (ask(observe, leftMs).filter(condition).isPresent()) {
                 return;
             }
             Thread.sleep(POLL_MS);
