@@ -7,8 +7,10 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.InvalidFormatException;
@@ -33,13 +35,12 @@ public final class AdminJson {
     /** Jackson keeps thousands of field names from one document to the next. */
     private static final int MAX_NAME_CHARS = 256;
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    // The admin port limits the body, and a batch of an import is one long string.
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxStringLength(Integer.MAX_VALUE)
-                            .maxNameLength(MAX_NAME_CHARS)
-                            .build())
-                    .build())
+    /** A request is read as a tree, in which an empty object takes 30 times its size. */
+    private static final int MAX_REQUEST_TOKENS = 10_000;
+
+    private static final JsonFactory REQUESTS = factory(MAX_REQUEST_TOKENS);
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder(factory(Long.MAX_VALUE))
             .annotationIntrospector(new RequiredByDefault())
             .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
             .disable(MapperFeature.AUTO_DETECT_IS_GETTERS, MapperFeature.ALLOW_COERCION_OF_SCALARS)
@@ -54,6 +55,17 @@ public final class AdminJson {
     private record Sender(int id, String version) {}
 
     private AdminJson() {}
+
+    private static JsonFactory factory(long maxTokens) {
+        // The admin port limits the body, and a batch of an import is one long string.
+        return JsonFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .maxNameLength(MAX_NAME_CHARS)
+                        .maxTokenCount(maxTokens)
+                        .build())
+                .build();
+    }
 
     /** Returns the JSON of a request or response, on one line. */
     public static String write(Record body) {
@@ -116,7 +128,7 @@ public final class AdminJson {
 
     /** Reads a request whose allowed fields are not the components of its record, such as {@link RuntimeSettings}. */
     public static <T extends Record> T readRequest(String json, Class<T> type, List<String> fields) {
-        try (var parser = MAPPER.createParser(json)) {
+        try (var parser = REQUESTS.createParser(json)) {
             return MAPPER.reader()
                     .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .treeToValue(readFields(parser, fields), type);
@@ -126,7 +138,10 @@ public final class AdminJson {
         } catch (FieldFormats.InvalidValueException e) {
             throw new MalformedBodyException("Field " + fieldName(e) + " " + e.getOriginalMessage(), e);
         } catch (InvalidFormatException e) {
-            throw new MalformedBodyException("Field " + fieldName(e) + " has the invalid value " + e.getValue(), e);
+            String value = ReplyText.shorten(String.valueOf(e.getValue()));
+            throw new MalformedBodyException("Field " + fieldName(e) + " has the invalid value " + value, e);
+        } catch (StreamConstraintsException e) {
+            throw new MalformedBodyException("The body has too many values, or too long a name or number", e);
         } catch (JsonMappingException e) {
             throw new MalformedBodyException("Field " + fieldName(e) + " is required", e);
         } catch (IOException e) {
@@ -136,9 +151,10 @@ public final class AdminJson {
 
     /** Returns whether a request has this top-level field, or is invalid JSON that tries to set it, as in {@code to=2}. */
     public static boolean namesField(String body, String field) {
-        try {
-            return MAPPER.readTree(body).has(field);
-        } catch (JsonProcessingException invalid) {
+        try (var parser = REQUESTS.createParser(body)) {
+            JsonNode tree = MAPPER.readTree(parser);
+            return tree != null && tree.has(field);
+        } catch (IOException invalid) {
             return Pattern.compile("\\b" + Pattern.quote(field) + "[\\\\\"'\\s]*[:=]")
                     .matcher(body)
                     .find();

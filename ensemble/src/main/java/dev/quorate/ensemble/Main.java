@@ -11,6 +11,7 @@ import dev.quorate.ensemble.net.BindFailure;
 import dev.quorate.ensemble.server.ExitCode;
 import dev.quorate.ensemble.server.Server;
 import dev.quorate.ensemble.server.Throwaway;
+import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.startcache.StartCache;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
@@ -56,6 +57,9 @@ public final class Main {
                         && !Set.of(DEV, THROWAWAY, CONTAINER).contains(args[0]))) {
             exit(ExitCode.USAGE, USAGE);
             return;
+        }
+        if (!MemoryBudget.ofProcess().hasMinimumHeap()) {
+            exit(ExitCode.USAGE, "The heap is too small: a member needs at least -Xmx" + MemoryBudget.MIN_HEAP_MIB + "m");
         }
         if (args[0].equals(THROWAWAY)) {
             runThrowaway();

@@ -5,6 +5,7 @@ import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.admin.MigrationRequest;
 import dev.quorate.admin.MigrationStatus;
 import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ImportChange;
 import dev.quorate.ensemble.tree.model.MigrationReport;
@@ -30,7 +31,11 @@ public final class MigrationCommand {
 
     private final MembershipCommands.CommandSubmitter submitter;
 
-    public MigrationCommand(MembershipCommands.CommandSubmitter submitter) {
+    /** Tiny changes take several times their encoded size. The tool's batches take up to about 2 MiB. */
+    private final long maxObjectBytes;
+
+    public MigrationCommand(MembershipCommands.CommandSubmitter submitter, MemoryBudget budget) {
+        this.maxObjectBytes = Math.max(1 << 20, 2L * budget.migrationBodyBytes());
         this.submitter = submitter;
     }
 
@@ -44,7 +49,7 @@ public final class MigrationCommand {
         }
     }
 
-    private static Command toCommand(MigrationRequest request) {
+    private Command toCommand(MigrationRequest request) {
         return switch (request.action()) {
             case BEGIN -> new Command.BeginImport(attempt(request));
             case APPLY ->
@@ -84,9 +89,9 @@ public final class MigrationCommand {
         return value;
     }
 
-    private static List<ImportChange> decode(String changes) {
+    private List<ImportChange> decode(String changes) {
         try {
-            return ImportCodec.decode(Base64.getDecoder().decode(changes));
+            return ImportCodec.decode(Base64.getDecoder().decode(changes), maxObjectBytes);
         } catch (IllegalArgumentException | MalformedPacketException e) {
             throw new MalformedBodyException("Field changes is malformed: " + e.getMessage(), e);
         }

@@ -231,7 +231,8 @@ public final class Server implements AutoCloseable {
                 network,
                 adminRoutes(ask, pages, new CommandPages(diagnostics), config),
                 tls.adminPort(),
-                Set.of(Routes.LIVENESS, Routes.READINESS, Routes.METRICS));
+                Set.of(Routes.LIVENESS, Routes.READINESS, Routes.METRICS),
+                config.memory().budget().migrationBodyBytes());
         metricsHttp = new HttpServer(network, new MetricsRoutes(pages));
     }
 
@@ -454,7 +455,7 @@ public final class Server implements AutoCloseable {
                         Map.entry(Routes.RECONFIG, membership::reconfig),
                         Map.entry(Routes.LEVEL, membership::raiseLevel),
                         Map.entry(Routes.RECOVER, new RecoverCommand(this::recover)::recover),
-                        Map.entry(Routes.MIGRATION, new MigrationCommand(member::submit)::step),
+                        Map.entry(Routes.MIGRATION, new MigrationCommand(member::submit, config.memory().budget())::step),
                         Map.entry(Routes.TOP, new TopCommand(ask, member.sampler(), member::tenants)::sample),
                         Map.entry(Routes.SESSIONS, clientCommands::sessions),
                         Map.entry(Routes.SLOW, clientCommands::slowRequests),

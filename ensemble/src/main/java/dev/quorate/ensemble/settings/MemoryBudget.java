@@ -19,7 +19,12 @@ public record MemoryBudget(long containerBytes, long heapBytes, int maxRequestBy
     /** The system property in which the image's launcher passes {@link #containerBytes}. */
     public static final String CONTAINER_PROPERTY = "quorate.containerBytes";
 
+    public static final int MIN_HEAP_MIB = 16;
+
     private static final long MIB = 1 << 20;
+    /** Holds the Base64 of the largest transaction. */
+    private static final long MAX_MIGRATION_BODY_BYTES = 96 * MIB;
+
     private static final int DEFAULT_REQUEST_BYTES = 1 << 20;
 
     /** Classes, compiled code, the compilers' arenas and thread stacks. */
@@ -32,7 +37,7 @@ public record MemoryBudget(long containerBytes, long heapBytes, int maxRequestBy
     /** G1 needs the rest of the heap to collect without long pauses. */
     private static final int LIVE_HEAP_PERCENT = 85;
     /** The objects of an empty member, and its connections. */
-    private static final long FIXED_HEAP_BYTES = 16 * MIB;
+    private static final long FIXED_HEAP_BYTES = MIN_HEAP_MIB * MIB;
     /** Every queue can exceed its limit by one request. */
     private static final int REQUEST_COPIES = 8;
     /** Three for unanswered requests, one each for the log's tail and its write queue, and two for a snapshot. */
@@ -144,6 +149,21 @@ public record MemoryBudget(long containerBytes, long heapBytes, int maxRequestBy
     /** Returns the limit for the answer to a four-letter word, which exists as a list, as text and as bytes at once. */
     public long listingBytes() {
         return baseHeapBytes() / 32;
+    }
+
+    /**
+     * Returns the limit for the body of a migration step, which takes up to nine times its size until it is applied.
+     * Where the heap allows, it admits the largest znode.
+     */
+    public int migrationBodyBytes() {
+        long usableBytes = Math.max(0, heapBytes - FIXED_HEAP_BYTES);
+        long largestZnodeBytes = Math.min(usableBytes / 12, 3L * maxRequestBytes / 2);
+        return (int) Math.min(Math.max(usableBytes / 32, largestZnodeBytes), MAX_MIGRATION_BODY_BYTES);
+    }
+
+    /** Returns whether the heap holds an empty member and its requests. Some collectors report less than {@code -Xmx}. */
+    public boolean hasMinimumHeap() {
+        return heapBytes >= (MIN_HEAP_MIB - 1) * MIB;
     }
 
     /** Returns the heap that release 0.2.0 has in the same place. */

@@ -30,6 +30,7 @@ final class ByteReader {
     private final int end;
     private int at;
     private long objectBytes;
+    private long maxObjectBytes = Long.MAX_VALUE;
     private boolean isArrayShared;
 
     ByteReader(byte[] array, int from, int end) {
@@ -46,6 +47,17 @@ final class ByteReader {
     /** Adds objects that the caller has made to {@link #heapBytes}. */
     void countObjects(int bytes) {
         objectBytes += bytes;
+    }
+
+    /** Sets the limit of {@link #checkObjects}. */
+    void limitObjects(long bytes) {
+        maxObjectBytes = bytes;
+    }
+
+    void checkObjects() throws MalformedPacketException {
+        if (objectBytes > maxObjectBytes) {
+            throw new MalformedPacketException("Its parts need more than " + maxObjectBytes + " bytes of heap");
+        }
     }
 
     int position() {
@@ -189,6 +201,7 @@ final class ByteReader {
         objectBytes += LIST_BYTES + (long) ACL_ENTRY_BYTES * count;
         List<Acl> acl = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
+            checkObjects();
             acl.add(new Acl(readInt(), readIdentity()));
         }
         return acl;

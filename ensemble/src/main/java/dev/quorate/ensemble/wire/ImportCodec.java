@@ -20,6 +20,7 @@ public final class ImportCodec {
     private static final int PUT_SESSION = 4;
     private static final int REMOVE_SESSION = 5;
     private static final int MIN_CHANGE_BYTES = 5;
+    private static final int CHANGE_OBJECT_BYTES = 32;
 
     private ImportCodec() {}
 
@@ -29,9 +30,14 @@ public final class ImportCodec {
         return out.toArray();
     }
 
-    /** The data of the znodes are views of {@code bytes}. */
-    public static List<ImportChange> decode(byte[] bytes) throws MalformedPacketException {
+    /**
+     * The data of the znodes are views of {@code bytes}.
+     *
+     * @param maxObjectBytes the heap that the changes may take beside those
+     */
+    public static List<ImportChange> decode(byte[] bytes, long maxObjectBytes) throws MalformedPacketException {
         var in = new ByteReader(bytes, 0, bytes.length);
+        in.limitObjects(maxObjectBytes);
         List<ImportChange> changes = read(in);
         if (in.remaining() > 0) {
             throw new MalformedPacketException(in.remaining() + " bytes follow the last change");
@@ -76,6 +82,8 @@ public final class ImportCodec {
         var changes = new ArrayList<ImportChange>(count);
         for (int i = 0; i < count; i++) {
             changes.add(readChange(in));
+            in.countObjects(CHANGE_OBJECT_BYTES);
+            in.checkObjects();
         }
         return changes;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.settings.MemoryBudget;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -169,7 +170,7 @@ class MembershipCommandsTest {
                                 "/v1/level",
                                 membership::raiseLevel,
                                 "/v1/migration",
-                                new MigrationCommand((step, outcome) -> submitted.add(step))::step),
+                                new MigrationCommand((step, outcome) -> submitted.add(step), MemoryBudget.ofHeap(1 << 30))::step),
                         Runnable::run)
                 .post(path, "secret", body, (code, type, text) -> response.complete(code + " " + text));
         return response;

@@ -21,6 +21,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMessage;
@@ -31,12 +32,15 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -60,8 +64,8 @@ public final class HttpServer implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 8192;
     private static final int MAX_LINE_BYTES = 2048;
     private static final int MAX_BODY_BYTES = 64 << 10;
-    /** Holds the Base64 of the largest transaction. */
-    private static final int MAX_LARGE_BODY_BYTES = 96 << 20;
+    /** Lets a few bodies of the usual limit pass beside the largest one. */
+    private static final int SPARE_BODY_BYTES = 8 * MAX_BODY_BYTES;
 
     private static final int IDLE_MS = 60_000;
     private static final String BEARER = "Bearer ";
@@ -74,7 +78,6 @@ public final class HttpServer implements AutoCloseable {
         REQUEST_LINE("its request line exceeds " + MAX_LINE_BYTES + " bytes"),
         HEADERS("its headers exceed " + MAX_HEADER_BYTES + " bytes"),
         BODY("its request body exceeds " + MAX_BODY_BYTES + " bytes"),
-        LARGE_BODY("its request body exceeds " + MAX_LARGE_BODY_BYTES + " bytes"),
         FIRST_REQUEST("it sent no complete request and was idle for " + IDLE_MS + " ms");
 
         private final String reason;
@@ -83,6 +86,12 @@ public final class HttpServer implements AutoCloseable {
             this.reason = reason;
         }
     }
+
+    private final int maxLargeBodyBytes;
+    /** The large bodies that are arriving, outside the heap. */
+    private final BodyBudget arriving;
+    /** The bodies that the handler has not answered, on the heap. */
+    private final BodyBudget unanswered;
 
     private final RateLimitedLog warnings;
     private final Network network;
@@ -134,15 +143,21 @@ public final class HttpServer implements AutoCloseable {
 
     /** Creates a server for plain HTTP. */
     public HttpServer(Network network, Handler handler) {
-        this(network, handler, PortTls.PLAIN, Set.of());
+        this(network, handler, PortTls.PLAIN, Set.of(), 0);
     }
 
-    /** @param plainPaths the paths that can be read over plain HTTP even if the port requires TLS */
-    public HttpServer(Network network, Handler handler, PortTls tls, Set<String> plainPaths) {
-        this(network, handler, tls, plainPaths, LOG);
+    /**
+     * @param plainPaths the paths that can be read over plain HTTP even if the port requires TLS
+     * @param largeBodyBytes the limit where {@link Handler#acceptsLargeBody} holds, unless the usual one is higher
+     */
+    public HttpServer(Network network, Handler handler, PortTls tls, Set<String> plainPaths, int largeBodyBytes) {
+        this(network, handler, tls, plainPaths, largeBodyBytes, LOG);
     }
 
-    HttpServer(Network network, Handler handler, PortTls tls, Set<String> plainPaths, Logger log) {
+    HttpServer(Network network, Handler handler, PortTls tls, Set<String> plainPaths, int largeBodyBytes, Logger log) {
+        this.maxLargeBodyBytes = Math.max(MAX_BODY_BYTES, largeBodyBytes);
+        this.arriving = new BodyBudget((long) maxLargeBodyBytes + SPARE_BODY_BYTES);
+        this.unanswered = new BodyBudget((long) maxLargeBodyBytes + SPARE_BODY_BYTES);
         this.requiresTls = tls.mode() == PortMode.TLS;
         this.tls = requiresTls ? tls.withMode(PortMode.BOTH) : tls;
         this.plainPaths = plainPaths;
@@ -206,17 +221,14 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Collects the request body, and logs when it refuses one that is too large. */
-    private class BodyAggregator extends HttpObjectAggregator {
-        private final Limit limit;
-
-        BodyAggregator(int maxBytes, Limit limit) {
-            super(maxBytes);
-            this.limit = limit;
+    private final class BodyAggregator extends HttpObjectAggregator {
+        BodyAggregator() {
+            super(MAX_BODY_BYTES);
         }
 
         @Override
         protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage message) throws Exception {
-            warn(limit, context.channel().remoteAddress());
+            warn(Limit.BODY, context.channel().remoteAddress());
             super.handleOversizedMessage(context, message);
         }
 
@@ -225,22 +237,109 @@ public final class HttpServer implements AutoCloseable {
         protected Object newContinueResponse(HttpMessage start, int maxBytes, ChannelPipeline pipeline) {
             Object response = super.newContinueResponse(start, maxBytes, pipeline);
             if (response != null && isContentLengthInvalid(start, maxBytes)) {
-                warn(limit, pipeline.channel().remoteAddress());
+                warn(Limit.BODY, pipeline.channel().remoteAddress());
             }
             return response;
         }
     }
 
     /** Collects the requests that may have a large body, and passes all others on. */
-    private final class LargeBodyAggregator extends BodyAggregator {
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
+    private final class LargeBodyAggregator extends HttpObjectAggregator {
+        private BodyBudget.@Nullable Share share;
+        private boolean discarding;
+
         LargeBodyAggregator() {
-            super(MAX_LARGE_BODY_BYTES, Limit.LARGE_BODY);
+            super(maxLargeBodyBytes);
         }
 
         @Override
         protected boolean isStartMessage(HttpObject message) {
-            return message instanceof HttpRequest request && handler.acceptsLargeBody(path(request), bearer(request));
+            return message instanceof HttpRequest request
+                    && request.decoderResult().isSuccess()
+                    && handler.acceptsLargeBody(path(request), bearer(request));
         }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+            if (message instanceof HttpRequest request) {
+                discarding = isStartMessage(request) && !admit(context, request);
+            }
+            if (discarding) {
+                ReferenceCountUtil.release(message); // a closed connection would hide the refusal from its sender
+            } else {
+                super.channelRead(context, message);
+            }
+            if (message instanceof LastHttpContent) {
+                releaseShare();
+            }
+        }
+
+        private boolean admit(ChannelHandlerContext context, HttpRequest request) {
+            long bytes = HttpUtil.isTransferEncodingChunked(request)
+                    ? maxLargeBodyBytes
+                    : HttpUtil.getContentLength(request, 0L);
+            share = bytes > maxLargeBodyBytes ? null : arriving.reserve(bytes);
+            if (share == null) {
+                var response = response(bytes > maxLargeBodyBytes ? refuseSize(context) : refuseAsBusy(context), false);
+                HttpUtil.setKeepAlive(response, !HttpUtil.is100ContinueExpected(request));
+                context.writeAndFlush(response);
+            }
+            return share != null;
+        }
+
+        /** Only a chunked body gets this far. */
+        @Override
+        protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage message) {
+            context.writeAndFlush(response(refuseSize(context), false));
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) throws Exception {
+            releaseShare();
+            super.channelInactive(context);
+        }
+
+        private void releaseShare() {
+            if (share != null) {
+                share.release();
+            }
+        }
+    }
+
+    private Answer refuseSize(ChannelHandlerContext context) {
+        return refuse(
+                context,
+                413,
+                "The request body exceeds " + maxLargeBodyBytes + " bytes. That limit follows the member's heap and"
+                        + " its jute.maxbuffer");
+    }
+
+    private Answer refuseAsBusy(ChannelHandlerContext context) {
+        return refuse(context, 503, "Other large requests are in progress: try again");
+    }
+
+    /** @param reason must need no escapes in JSON */
+    private Answer refuse(ChannelHandlerContext context, int status, String reason) {
+        Object client = context.channel().remoteAddress();
+        warnings.warn(System.nanoTime() / 1_000_000, status, "Refused admin client {}: {}", client, reason);
+        return new Answer(status, "application/json", "{\"error\":\"" + reason + "\"}\n");
+    }
+
+    private static FullHttpResponse response(Answer answer, boolean head) {
+        byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+        var response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.valueOf(answer.status()),
+                head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
+        response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
+                .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
+                .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+        if (answer.status() == 405) {
+            response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD, POST");
+        }
+        return response;
     }
 
     private static String path(HttpRequest request) {
@@ -283,7 +382,7 @@ public final class HttpServer implements AutoCloseable {
                         new HttpServerCodec(limits),
                         new HttpServerKeepAliveHandler(),
                         new LargeBodyAggregator(),
-                        new BodyAggregator(MAX_BODY_BYTES, Limit.BODY),
+                        new BodyAggregator(),
                         new FlowControlHandler(),
                         new RequestHandler());
     }
@@ -316,14 +415,30 @@ public final class HttpServer implements AutoCloseable {
             } else if (reads) {
                 handler.get(path, answer);
             } else if (request.method().equals(HttpMethod.POST)) {
-                var channel = context.channel();
-                Streamer streamer = type -> StreamedBody.begin(channel, type, () -> connections.markActive(channel));
-                var from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-                var body = request.content().toString(StandardCharsets.UTF_8);
-                handler.post(path, from.getHostAddress(), bearer(request), body, answer, streamer);
+                post(context, request, answer);
             } else {
                 write(context, Answer.line(405, "Only GET, HEAD and POST are supported"), false);
             }
+        }
+
+        private void post(ChannelHandlerContext context, FullHttpRequest request, Consumer<Answer> answer) {
+            var share = unanswered.reserve(request.content().readableBytes());
+            if (share == null) {
+                answer.accept(refuseAsBusy(context));
+                return;
+            }
+            var channel = context.channel();
+            Streamer streamer = type -> {
+                share.release();
+                return StreamedBody.begin(channel, type, () -> connections.markActive(channel));
+            };
+            Consumer<Answer> releasing = page -> {
+                share.release();
+                answer.accept(page);
+            };
+            var from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+            var body = request.content().toString(StandardCharsets.UTF_8);
+            handler.post(path(request), from.getHostAddress(), bearer(request), body, releasing, streamer);
         }
 
         @Override
@@ -337,19 +452,7 @@ public final class HttpServer implements AutoCloseable {
         }
 
         private ChannelFuture write(ChannelHandlerContext context, Answer answer, boolean head) {
-            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-            var response = new DefaultFullHttpResponse(
-                    HttpVersion.HTTP_1_1,
-                    HttpResponseStatus.valueOf(answer.status()),
-                    head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
-            response.headers()
-                    .set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
-                    .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
-                    .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-            if (answer.status() == 405) {
-                response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD, POST");
-            }
-            return context.writeAndFlush(response)
+            return context.writeAndFlush(response(answer, head))
                     .addListener(written -> context.executor()
                             .execute(() -> context.channel().config().setAutoRead(true)));
         }

@@ -7,6 +7,7 @@ import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.tls.PortTls;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class HttpServerTest {
     private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);
-    private final HttpServer server = new HttpServer(network, new TestHandler(), PortTls.PLAIN, Set.of(), log);
+    private final HttpServer server = new HttpServer(network, new TestHandler(), PortTls.PLAIN, Set.of(), 1 << 20, log);
     private final List<Consumer<HttpServer.Answer>> held = new CopyOnWriteArrayList<>();
     private final HttpClient client = HttpClient.newHttpClient();
     private InetSocketAddress address = new InetSocketAddress(0);
@@ -173,6 +174,34 @@ class HttpServerTest {
                             .getBytes(StandardCharsets.US_ASCII));
             assertWarned("body exceeds 65536 bytes");
         }
+    }
+
+    @Test
+    void largeBodiesShareOneLimitWhileTheyArrive() throws Exception {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + "/large"))
+                .header("Authorization", "Bearer secret");
+        var fitting = request.POST(BodyPublishers.ofString("x".repeat(1 << 20))).build();
+        try (var slow = new Socket(address.getAddress(), address.getPort())) {
+            slow.setSoTimeout(10_000);
+            slow.getOutputStream()
+                    .write(("POST /large HTTP/1.1\r\nAuthorization: Bearer secret\r\nExpect: 100-continue\r\n"
+                                    + "Content-Length: 1000000\r\n\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
+            assertThat(slow.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
+            assertThat(client.send(fitting, BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(503);
+        }
+        await().until(() -> client.send(fitting, BodyHandlers.ofString()).statusCode() == 202);
+
+        byte[] tooLarge = new byte[2 << 20];
+        for (var body : List.of(
+                BodyPublishers.ofByteArray(tooLarge),
+                BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(tooLarge)))) {
+            var refusal = client.send(request.POST(body).build(), BodyHandlers.ofString());
+            assertThat(refusal.statusCode()).isEqualTo(413);
+            assertThat(refusal.body()).contains("exceeds 1048576 bytes");
+        }
+        await().until(() -> client.send(fitting, BodyHandlers.ofString()).statusCode() == 202);
     }
 
     private void assertWarned(String reason) {
