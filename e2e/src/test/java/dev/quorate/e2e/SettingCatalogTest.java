@@ -30,7 +30,7 @@ class SettingCatalogTest {
     /** Settings that would cut the operator off from the members, or take over what it or another field manages. */
     private static final Pattern MANAGED = Pattern.compile(
             "admin\\..*|metricsProvider\\..*|quorate\\.(peerAuth|zone)"
-                    + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate"
+                    + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|quorumListenOnAllIPs|datadir\\.autocreate"
                     + "|ssl(?!.*\\.(protocol|enabledProtocols|ciphersuites)$).*"
                     + "|enforce\\.auth\\..*|sessionRequireClientSASLAuth|sasl\\.serverconfig|quorate\\.kerberosRealm|.*portUnification");
 

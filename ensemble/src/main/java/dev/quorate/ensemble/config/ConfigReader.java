@@ -81,12 +81,13 @@ public final class ConfigReader {
         var givenId = givenId(values.get(Settings.DATA_DIR));
         boolean standalone = isStandalone(givenId);
         var identity = identity(givenId == null ? defaultId(standalone) : givenId);
-        var own = servers.stream()
-                .filter(server -> server.id() == identity.id())
-                .findFirst()
-                .orElse(null);
         // The line of a standalone server supplies only its id and its client address.
-        List<ServerLine> members = standalone ? List.of() : servers;
+        List<ServerLine> members = standalone ? List.of() : withOwnWildcard(identity.id());
+        var own = (standalone ? servers : members)
+                .stream()
+                        .filter(server -> server.id() == identity.id())
+                        .findFirst()
+                        .orElse(null);
         if (!standalone) {
             checkServers(identity.id(), own);
         } else if (!values.get(Settings.STANDALONE_ENABLED)) {
@@ -153,6 +154,18 @@ public final class ConfigReader {
                 || !secrets.peerKeys().isEmpty()
                 || (file.has(Settings.PEER_AUTH) && !line.isLoopback());
         return !joinsThatMember && !preparedForPeers;
+    }
+
+    /**
+     * With {@code quorumListenOnAllIPs}, a file may call its own member localhost. Voters on other hosts cannot use that
+     * name, so it counts as a wildcard, and they supply the real one.
+     */
+    private List<ServerLine> withOwnWildcard(int id) {
+        boolean applies = values.get(Settings.LISTEN_ON_ALL_IPS)
+                && servers.stream().anyMatch(line -> line.id() != id && !line.observer() && !line.isLoopback());
+        return servers.stream()
+                .map(line -> applies && line.id() == id && line.isLoopback() ? line.withHost("0.0.0.0") : line)
+                .toList();
     }
 
     private SettingValues parseSettings() {
@@ -420,16 +433,34 @@ public final class ConfigReader {
 
     private TransportSettings peers(
             List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls, MemoryBudget budget) {
-        // A member with a loopback address listens only there, unless a bind address overrides that.
-        var listen = own == null ? null : address(own.isLoopback() ? own.host() : null, own.peerPort());
+        // A member with a loopback address listens only there, unless a setting or a bind address overrides that.
+        boolean onAll = listensOnAllAddresses(members, tls);
+        var listen = own == null ? null : address(own.isLoopback() && !onAll ? own.host() : null, own.peerPort());
         return new TransportSettings(
                 listen,
-                bind,
+                bind == null && onAll ? new InetSocketAddress(0).getAddress().getHostAddress() : bind,
                 peerKey(members, own, tls),
                 values.get(Settings.PEER_TIMEOUT_MS),
                 values.linkTimeoutMs(),
                 values.get(Settings.PEER_QUEUE_BYTES),
                 budget.peerInputBytes());
+    }
+
+    /** Members on loopback addresses need no authentication only because no other host reaches them. */
+    private boolean listensOnAllAddresses(List<ServerLine> members, TlsSettings tls) {
+        if (!values.get(Settings.LISTEN_ON_ALL_IPS)) {
+            return false;
+        }
+        boolean mayOpen = hasChosenPeerAuth(tls) || !members.stream().allMatch(ServerLine::isLoopback);
+        if (!mayOpen && !members.isEmpty()) {
+            file.warning("quorumListenOnAllIPs has no effect, because the members have loopback addresses and do not"
+                    + " authenticate each other: set quorate.peerKeyFile, or quorate.peerAuth=none");
+        }
+        return mayOpen;
+    }
+
+    private boolean hasChosenPeerAuth(TlsSettings tls) {
+        return !secrets.peerKeys().isEmpty() || tls.authenticatesPeers() || file.has(Settings.PEER_AUTH);
     }
 
     private byte @Nullable [] peerKey(List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls) {
@@ -468,7 +499,7 @@ public final class ConfigReader {
     }
 
     private UnlistedServers unlistedServers(TlsSettings tls) {
-        if (!secrets.peerKeys().isEmpty() || tls.authenticatesPeers() || file.has(Settings.PEER_AUTH)) {
+        if (hasChosenPeerAuth(tls)) {
             return UnlistedServers.ADMITTED;
         }
         return requiresLogin(tls) ? UnlistedServers.REFUSED : UnlistedServers.ADMITTED_TO_OPEN_TREE;

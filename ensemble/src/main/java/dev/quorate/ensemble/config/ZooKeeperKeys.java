@@ -56,7 +56,7 @@ public final class ZooKeeperKeys {
             """;
     private static final String QUORUM = """
             electionAlg electionPortBindRetry cnxTimeout quorumCnxnTimeoutMs quorum.cnxn.threads.size tcpKeepAlive
-            quorumListenOnAllIPs connectToLearnerMasterLimit leaderServes leaderConnectDelayDuringRetryMs
+            connectToLearnerMasterLimit leaderServes leaderConnectDelayDuringRetryMs
             fastleader.minNotificationInterval fastleader.maxNotificationInterval forceSnapshotSync
             leader.ackLoggingFrequency leader.closeSocketAsync leader.maxConcurrentDiffSyncs
             leader.maxConcurrentSnapSyncs leader.maxTimeToWaitForEpoch leader.nodelay follower.nodelay

@@ -398,6 +398,11 @@ public final class Settings {
             BOOLEAN,
             "true",
             "If false, a single `server.N` line bootstraps an ensemble instead of a standalone server.");
+    public static final Setting<Boolean> LISTEN_ON_ALL_IPS = define(
+            "quorumListenOnAllIPs",
+            lenientSwitch(false),
+            "false",
+            "Listens for peers on all addresses, even if this member's line has a [loopback host](#members).");
     public static final Setting<Boolean> MULTI_ADDRESS = define(
             "multiAddress.enabled",
             BOOLEAN,

@@ -52,7 +52,7 @@ class ConfigDocTest {
             new Topic(
                     "Replication",
                     "tickTime|syncLimit|peer(KeyFile|Auth|Queue.*)|noQuorumLimitMs|readonlymode.*|onDivergence|zone"
-                            + "|reconfigEnabled|dynamicConfigFile|standaloneEnabled|multiAddress.*"),
+                            + "|reconfigEnabled|dynamicConfigFile|standaloneEnabled|multiAddress.*|quorumListenOnAllIPs"),
             new Topic("Memory and flow control", ".*(Bytes|Outstanding|Queue|unapplied)Limit|slowClientTimeoutMs"),
             new Topic("Containers, TTLs and quotas", ".*container.*|enforceQuota"),
             new Topic("TLS", "ssl.*|secureClientPort.*|.*portUnification|admin.(forceHttps|needClientAuth)"),

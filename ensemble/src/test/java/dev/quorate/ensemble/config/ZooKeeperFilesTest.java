@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -275,7 +276,6 @@ class ZooKeeperFilesTest {
                 "localSessionsUpgradingEnabled",
                 "forceSync",
                 "leaderServes",
-                "quorumListenOnAllIPs",
                 "snapshot.trust.empty",
                 "client.certReload",
                 "metricsProvider.exportJvmInfo"
@@ -314,6 +314,32 @@ class ZooKeeperFilesTest {
     void addressesWithDifferentRolesAreRefused() {
         assertThatThrownBy(() -> load(SEVERAL_ADDRESSES + "b:1:2:participant|c:1:2:observer"))
                 .hasMessageContaining("different roles");
+    }
+
+    @Test
+    void listeningOnAllAddressesTurnsAnOwnLoopbackHostIntoAWildcard() throws Exception {
+        Files.writeString(folder.resolve("myid"), "1");
+        var config = load(
+                "quorumListenOnAllIPs=true\nquorate.peerAuth=none\nserver.1=localhost:1:2;3\nserver.2=zk2:1:2;3");
+        assertThat(listensOnAllAddresses(config)).isTrue();
+        assertThat(config.servers()).extracting(ServerLine::host).containsExactly("0.0.0.0", "zk2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"quorate.peerAuth=none, true", "'', false"})
+    void membersOnLoopbackListenOnAllAddressesUnlessThatOpensThemUnawares(String auth, boolean opens) throws Exception {
+        Files.writeString(folder.resolve("myid"), "1");
+        var config = load(TWO + "quorumListenOnAllIPs=true\n" + auth);
+        assertThat(listensOnAllAddresses(config)).isEqualTo(opens);
+        assertThat(config.peers().bind() != null).as("also after a reconfig").isEqualTo(opens);
+        assertThat(config.servers()).allMatch(ServerLine::isLoopback);
+        assertThat(config.warnings())
+                .filteredOn(warning -> warning.startsWith("quorumListenOnAllIPs has no effect"))
+                .hasSize(opens ? 0 : 1);
+    }
+
+    private static boolean listensOnAllAddresses(Config config) {
+        return Objects.requireNonNull(config.peers().listen()).getAddress().isAnyLocalAddress();
     }
 
     private Config load(String lines) throws Exception {

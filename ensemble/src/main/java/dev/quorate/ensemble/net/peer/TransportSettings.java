@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of the peer transport.
  *
  * @param listen this member's peer address from the config file; null if the file has none or the member has no peers
- * @param bind the address that every port binds to; null to derive it from the ensemble configuration
+ * @param bind the address that the peer port binds to; null to derive it from the ensemble configuration
  * @param key the secret shared by all members, at least 16 bytes; null if peers are not authenticated
  * @param timeoutMs the peer timeout; the member with the smaller id waits this long before it redials
  * @param linkTimeoutMs a connection that is silent for this time is closed
