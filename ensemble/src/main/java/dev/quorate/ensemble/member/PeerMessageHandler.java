@@ -101,6 +101,12 @@ final class PeerMessageHandler implements Transport.Listener {
         if (directory.version() != 0 || !unlisted.isRestricted(peer)) {
             membership.onDirectory(directory);
         }
+        Long listedDisk = directory.voterDisks().get(membership.localInfo().id());
+        if (listedDisk != null
+                && !driver.isHalted()
+                && directory.version() > driver.view().configuration().version()) {
+            driver.step(new Event.ListedByPeer(directory.version(), listedDisk));
+        }
     }
 
     @Override

@@ -117,6 +117,9 @@ public sealed interface Event {
      */
     record Outvoted(List<Integer> members) implements Event {}
 
+    /** A peer's configuration of this version counts this disk's vote for this member. It only affects what is reported. */
+    record ListedByPeer(long version, long incarnation) implements Event {}
+
     /** How unfit to lead the peer on the current link is, from 0. It only affects the choice of a successor. */
     record HandicapReported(int peer, int handicap) implements Event {}
 

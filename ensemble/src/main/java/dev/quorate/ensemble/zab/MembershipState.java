@@ -17,6 +17,8 @@ final class MembershipState {
     private List<InitialMember> initialMembers;
     /** Applies until the history contains a configuration. */
     private Configuration initialConfiguration;
+    /** The newest such report. */
+    private Event.ListedByPeer listed = new Event.ListedByPeer(0, 0);
 
     MembershipState(
             PeerSettings settings,
@@ -83,6 +85,20 @@ final class MembershipState {
     void onBootstrapped(List<InitialMember> members) {
         initialMembers = members;
         initialConfiguration = initialConfiguration(configuredMembers, members);
+    }
+
+    void onListedByPeer(Event.ListedByPeer report) {
+        if (report.version() > listed.version()) {
+            listed = report;
+        }
+    }
+
+    /**
+     * Returns whether a configuration that this member lacks has another disk for it. An emptied member that was added
+     * after the bootstrap has no other way to tell itself from a new one.
+     */
+    boolean hasOtherDiskInNewerConfiguration() {
+        return listed.version() > configuration().version() && listed.incarnation() != settings.incarnation();
     }
 
     /** Returns the configuration that currently defines quorums, committed or not. */

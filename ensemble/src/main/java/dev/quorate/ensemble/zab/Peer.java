@@ -334,6 +334,10 @@ public final class Peer {
                 context.candidacy().setOutvoted(e.members());
                 yield isOutvoted() ? role.onOutvoted() : Next.STAY;
             }
+            case Event.ListedByPeer e -> {
+                context.membership().onListedByPeer(e);
+                yield Next.STAY;
+            }
             case Event.RoundTripMeasured e -> {
                 context.links().setQuorumRoundTripMs(e.roundTripMs());
                 yield Next.STAY;

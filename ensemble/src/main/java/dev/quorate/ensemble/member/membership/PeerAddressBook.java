@@ -11,6 +11,7 @@ import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +58,13 @@ final class PeerAddressBook {
      * an address is omitted.
      */
     static Directory directory(Configuration configuration) {
-        return new Directory(configuration.version(), addresses(configuration.all()));
+        var voterDisks = new TreeMap<Integer, Long>();
+        if (configuration.version() != 0) {
+            configuration.members().stream()
+                    .filter(ConfigMember::voter)
+                    .forEach(voter -> voterDisks.put(voter.id(), voter.incarnation()));
+        }
+        return new Directory(configuration.version(), addresses(configuration.all()), voterDisks);
     }
 
     static List<PeerAddress> addresses(List<ConfigMember> members) {

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.port;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The links to the other members. A link is one connection: while it is up, messages arrive in order and none is lost.
@@ -63,9 +64,14 @@ public interface Transport {
      * quorum.
      *
      * @param version the version of that configuration
+     * @param voterDisks the incarnation of each voter, by id; empty for a config file, and from release 0.8.0
      */
-    record Directory(long version, List<PeerAddress> members) {
+    record Directory(long version, List<PeerAddress> members, Map<Integer, Long> voterDisks) {
         public static final Directory EMPTY = new Directory(0, List.of());
+
+        public Directory(long version, List<PeerAddress> members) {
+            this(version, members, Map.of());
+        }
     }
 
     /** Receives link events and messages on the loop. */

@@ -25,8 +25,8 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> observed) {
     private static final int MAX_MEMBERS = 1000;
 
     /**
-     * Writes the version, the members (count, then id, port and host) and the observed addresses (count, then id and
-     * address).
+     * Writes the version, the members (count, then id, port and host), the observed addresses (count, then id and
+     * address) and, if there are any, the voters' disks (count, then id and incarnation). Release 0.8.0 ignores the last.
      */
     byte[] encode() {
         var out = Unpooled.buffer();
@@ -42,14 +42,21 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> observed) {
             out.writeInt(id);
             writeBytes(address.getAddress(), out);
         });
+        if (!members.voterDisks().isEmpty()) {
+            out.writeShort(members.voterDisks().size());
+            members.voterDisks().forEach((id, incarnation) -> out.writeInt(id).writeLong(incarnation));
+        }
         return ByteBufUtil.getBytes(out);
     }
 
     /** @throws CorruptedFrameException if the bytes are not a valid directory */
     static PeerDirectory decode(ByteBuf in) {
         try {
-            var members = new Directory(in.readLong(), readMembers(in));
-            return new PeerDirectory(members, in.isReadable() ? readObserved(in) : Map.of()); // optional field
+            long version = in.readLong();
+            List<PeerAddress> members = readMembers(in);
+            Map<Integer, InetAddress> observed = in.isReadable() ? readObserved(in) : Map.of();
+            Map<Integer, Long> voterDisks = in.isReadable() ? readVoterDisks(in) : Map.of();
+            return new PeerDirectory(new Directory(version, members, voterDisks), observed);
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("Truncated directory", tooShort);
         } catch (UnknownHostException wrongLength) {
@@ -76,6 +83,15 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> observed) {
             observed.put(id, InetAddress.getByAddress(ByteBufUtil.getBytes(in.readSlice(in.readUnsignedShort()))));
         }
         return observed;
+    }
+
+    private static Map<Integer, Long> readVoterDisks(ByteBuf in) {
+        int count = readCount(in);
+        var disks = new LinkedHashMap<Integer, Long>();
+        for (int i = 0; i < count; i++) {
+            disks.put(in.readInt(), in.readLong());
+        }
+        return disks;
     }
 
     private static int readCount(ByteBuf in) {

@@ -31,6 +31,15 @@ class PeerDirectoryTest {
     }
 
     @Test
+    void disksOfTheVotersFollowTheFieldsOfEarlierReleases() {
+        var directory = new PeerDirectory(
+                new Directory(DIRECTORY.version(), DIRECTORY.members(), Map.of(1, -5L, 70_000, 6L)), Map.of());
+        assertThat(directory.encode()).startsWith(new PeerDirectory(DIRECTORY, Map.of()).encode());
+        assertThat(PeerDirectory.decode(Unpooled.wrappedBuffer(directory.encode())))
+                .isEqualTo(directory);
+    }
+
+    @Test
     void observedAddressesAreOptional() {
         var directory = new PeerDirectory(DIRECTORY, Map.of());
         byte[] bytes = directory.encode();
