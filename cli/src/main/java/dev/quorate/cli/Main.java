@@ -66,6 +66,10 @@ public final class Main {
                         terminal.devices().out() == Terminal.Device.TERMINAL
                                 ? CommandLine.Help.Ansi.AUTO
                                 : CommandLine.Help.Ansi.OFF))
+                .setExecutionStrategy(parsed -> {
+                    HelpRequests.check(parsed);
+                    return new CommandLine.RunLast().execute(parsed);
+                })
                 .setParameterExceptionHandler((failure, unused) -> reportUsage(terminal, firstMistake(root, failure)))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     if (root.<RootCommand>getCommand().verbose) {

@@ -55,7 +55,8 @@ final class Suggestions {
         String word = words.isEmpty() ? "" : words.getFirst();
         if (failure.isUnknownOption()) {
             String option = word.replaceFirst("=.*", ""); // the value may be a password
-            return "Unknown option '" + option + "'." + question(forOption(command, option));
+            return "Unknown option '" + option + "'." + question(forOption(command, option))
+                    + (HelpRequests.takesData(command) ? " " + HelpRequests.DATA_ADVICE : "");
         } else if (command.parent() != null) {
             return "Unexpected argument '" + word + "'.";
         }

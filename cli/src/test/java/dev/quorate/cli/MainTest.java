@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the tool's help, and its errors for bad arguments and unreachable servers. */
 class MainTest {
@@ -73,6 +74,22 @@ class MainTest {
     void decodedTextAndUnrelatedVariablesAreAccepted() {
         Cli other = cli.env("QUORATE_PASSWORD", "Grüße").env("PS1", "\uFFFD");
         assertThat(other.ok("--version").out()).startsWith("quorate ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-h2", "-hello", "-h", "--help", "--help=true", "-ph", "-x"})
+    void dataThatStartsWithADashIsNoRequestForHelp(String data) {
+        assertThat(cli.fails(ExitCode.USAGE, "set", "/a", data)).contains("put -- before");
+        assertThat(cli.fails(ExitCode.USAGE, "create", "/a", data, "--sequential")).contains("put -- before");
+        assertThat(cli.asPlugin().fails(ExitCode.USAGE, "set", "zk", "/a", data)).contains("put -- before");
+    }
+
+    @Test
+    void onlyAWordOfItsOwnAsksForHelp() {
+        assertThat(cli.fails(ExitCode.USAGE, "backup", "-h2.qbk")).contains("Unknown option '-h2.qbk'");
+        for (String line : List.of("set -h", "set --help /a", "set /a x -h", "set /a -f data -h", "ls / -h")) {
+            assertThat(cli.ok(line.split(" ", -1)).out()).startsWith("Usage: ");
+        }
     }
 
     @Test

@@ -45,10 +45,10 @@ public abstract class CliCommand implements Callable<Integer> {
         try (Target connections = target()) {
             try {
                 run();
-            } catch (KeeperException.NoAuthException e) {
-                throw withReasons(ZooKeeperErrors.explain(e), connections);
+            } catch (KeeperException e) {
+                throw explain(ZooKeeperErrors.explain(e), connections);
             } catch (CliException e) {
-                throw Denials.isDenial(e) ? withReasons(e, connections) : e;
+                throw explain(e, connections);
             } catch (OutOfMemoryError e) {
                 throw CliException.outOfMemory();
             } finally {
@@ -58,8 +58,11 @@ public abstract class CliCommand implements Callable<Integer> {
         return result().code();
     }
 
-    private static CliException withReasons(CliException denial, Target target) throws InterruptedException {
-        return target.denials(target.zooKeeper(), new KnownTenants(target::impliedAdmin))
-                .explain(denial);
+    private static CliException explain(CliException failure, Target target) throws InterruptedException {
+        return target.withChroot(
+                Denials.isDenial(failure)
+                        ? target.denials(target.zooKeeper(), new KnownTenants(target::impliedAdmin))
+                                .explain(failure)
+                        : failure);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Terminal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,8 +114,12 @@ public final class DirectTarget implements Target {
 
     @Override
     public Denials denials(ZooKeeper zooKeeper, KnownTenants tenants) {
-        String chroot = connectString().replaceFirst("^[^/]*(/$)?", "");
-        return new Denials(zooKeeper, chroot, "with --digest-user super", tenants);
+        return new Denials(zooKeeper, Chroot.of(connectString()), "with --digest-user super", tenants);
+    }
+
+    @Override
+    public CliException withChroot(CliException failure) throws InterruptedException {
+        return session == null ? failure : Chroot.explain(failure, Chroot.of(connectString()), session.zooKeeper());
     }
 
     @Override

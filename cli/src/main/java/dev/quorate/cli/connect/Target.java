@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.cli.terminal.CliException;
 import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
@@ -23,6 +24,11 @@ public interface Target extends AutoCloseable {
 
     /** Returns what explains the denials of a session from {@link #zooKeeper}. */
     Denials denials(ZooKeeper session, KnownTenants tenants);
+
+    /** Names the session's chroot, if it has one, in a failure that is about a path. */
+    default CliException withChroot(CliException failure) throws InterruptedException {
+        return failure;
+    }
 
     /** Returns the admin ports for a command that may lack the options for them. */
     default Admin impliedAdmin() {

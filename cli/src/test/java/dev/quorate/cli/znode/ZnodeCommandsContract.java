@@ -57,6 +57,32 @@ abstract class ZnodeCommandsContract {
     }
 
     @Test
+    void errorsNameTheChroot() {
+        cli().ok("create", "/rooted/a", "-p");
+        Cli rooted = cli().env("QUORATE_SERVER", address() + "/rooted");
+        assertThat(rooted.fails(ExitCode.NOT_FOUND, "get", "/b")).contains("/b does not exist", "chroot /rooted");
+        assertThat(rooted.fails(ExitCode.CONFLICT, "create", "/a")).contains("already exists", "chroot /rooted");
+        assertThat(rooted.fails(ExitCode.NOT_FOUND, "delete", "/b", "-ry")).contains("chroot /rooted");
+
+        Cli mistyped = cli().env("QUORATE_SERVER", address() + "/rootde");
+        for (String command : new String[] {"ls /", "tree /", "du /", "stat /", "acl /a", "set /a x", "create /a/b -p"}) {
+            assertThat(mistyped.fails(ExitCode.NOT_FOUND, command.split(" ", -1)))
+                    .contains("The chroot /rootde does not exist")
+                    .doesNotContain("--parents");
+        }
+        assertThat(cli().fails(ExitCode.NOT_FOUND, "ls", "/", "-s", address() + "/rooted," + address() + "/rooted"))
+                .contains("only after the last host");
+    }
+
+    @Test
+    void dataMayStartWithADash() {
+        cli().ok("create", "/dash", "--", "-h");
+        assertThat(cli().ok("get", "/dash").out()).isEqualTo("-h");
+        cli().ok("set", "/dash", "-1");
+        assertThat(cli().ok("get", "/dash").out()).isEqualTo("-1");
+    }
+
+    @Test
     void binaryDataSurvivesARoundTrip() {
         byte[] data = new byte[70_000];
         new Random(1).nextBytes(data);
