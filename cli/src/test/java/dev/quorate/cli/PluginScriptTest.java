@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@code bin/kubectl-quorate} finds its classes and their archive. A script stands in for the JVM. */
@@ -33,7 +34,7 @@ class PluginScriptTest {
     void install() throws IOException {
         Files.createDirectories(root.resolve("bin/lib"));
         for (String script : List.of(
-                "quorate", "kubectl-quorate", "lib/find-java", "lib/class-path", "lib/start-cache", "lib/locale")) {
+                "quorate", "kubectl-quorate", "lib/find-java", "lib/class-path", "lib/start-cache", "lib/locale", "lib/jvm-flags")) {
             Files.copy(
                     Path.of("../bin", script), root.resolve("bin").resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
@@ -86,6 +87,25 @@ class PluginScriptTest {
 
         assertThat(Programs.assertExit(0, tool))
                 .contains("LC_ALL=C.UTF-8 ", "-XX:+DisplayVMOutputToStderr", "-Xlog:disable", ":stderr");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "quorate, QUORATE_CLI_JVM_FLAGS",
+        "quorate, JAVA_TOOL_OPTIONS",
+        "kubectl-quorate, QUORATE_CLI_JVM_FLAGS",
+        "kubectl-quorate, JDK_JAVA_OPTIONS"
+    })
+    void flagsOfTheUserWin(String script, String variable) throws Exception {
+        var tool = new ProcessBuilder(root.resolve("bin").resolve(script).toString(), "ls");
+        tool.environment().keySet().retainAll(List.of("PATH"));
+        tool.environment().put("JAVA_HOME", root.resolve("jdk").toString());
+        tool.environment().put("XDG_CACHE_HOME", root.resolve("cache").toString());
+        tool.environment().put(variable, "-XX:+UseG1GC -XX:MaxRAMPercentage=9 -XX:TieredStopAtLevel=4");
+
+        assertThat(Programs.assertExit(0, tool))
+                .contains("-XX:MaxRAMPercentage=9 -XX:TieredStopAtLevel=4 -cp")
+                .doesNotContain("UseSerialGC", WRITES);
     }
 
     @Test

@@ -147,7 +147,7 @@ record DropInFiles(Path root) {
         // An argument file expands no wildcard. The class archive stays valid if the server's jars come first.
         var classPath = new StringBuilder(server.classPathThere());
         Staged.sorted(root.resolve(TOOLS)).forEach(jar -> classPath.append(":/").append(root.relativize(jar)));
-        var options = new ArrayList<>(List.of("-XX:-UseG1GC", "-cp " + classPath));
+        var options = new ArrayList<>(List.of("-cp " + classPath));
         options.addAll(Product.TOOLS.options());
         Files.write(newFile(Staged.QUORATE + "/tools.options"), options);
     }

@@ -68,6 +68,11 @@ record Product(
             "-Xlog:all=error,cds=off,aot=off:stderr",
             "-Djava.library.path=/opt/quorate/native");
 
+    // These choose a collector only as the JVM's default. It would refuse a user's collector beside -XX:+UseG1GC.
+    private static final String G1_BY_DEFAULT = "-XX:+AlwaysActAsServerClassMachine";
+    /** It overrides the other. It also turns the optimizing compiler off, unless a flag chooses the compilers. */
+    private static final String SERIAL_BY_DEFAULT = "-XX:+NeverActAsServerClassMachine";
+
     static final Product SERVER = new Product(
             "ensemble",
             "ensemble",
@@ -79,7 +84,7 @@ record Product(
             // The launcher raises this heap to that of the memory budget, unless the user has chosen one.
             List.of(
                     "-XX:MaxRAMPercentage=45",
-                    "-XX:+UseG1GC",
+                    G1_BY_DEFAULT,
                     "-XX:MaxGCPauseMillis=20",
                     // Raises the initial heap, which is 8 MB in a small container. Unlike -Xms, this cannot
                     // conflict with a -Xmx from the user.
@@ -108,7 +113,7 @@ record Product(
             List.of(8081),
             List.of("java.net.http"),
             // The operator is mostly idle, and the C2 compiler would use more memory than its work does.
-            List.of("-XX:MaxRAMPercentage=40", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+            List.of("-XX:MaxRAMPercentage=40", SERIAL_BY_DEFAULT, "-XX:TieredStopAtLevel=1"),
             List.of(),
             false);
 
@@ -124,7 +129,8 @@ record Product(
                     // The tree may fill half of a Job's memory, and must fit the old generation.
                     "-XX:MaxRAMPercentage=70",
                     "-XX:NewRatio=5",
-                    "-XX:+UseSerialGC",
+                    SERIAL_BY_DEFAULT,
+                    "-XX:+TieredCompilation",
                     // The tool cleans up after a full heap, and names the memory that would do.
                     "-XX:-ExitOnOutOfMemoryError"),
             List.of("bin/lib/compiler.options"),

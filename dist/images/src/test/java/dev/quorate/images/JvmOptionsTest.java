@@ -17,6 +17,7 @@ import java.util.jar.Manifest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts the runtime of each image with the options that monitoring tools put into {@code JAVA_TOOL_OPTIONS}. */
@@ -33,6 +34,17 @@ class JvmOptionsTest {
         command.environment().put("JAVA_TOOL_OPTIONS", monitoringOptions(folder));
         assertThat(Programs.succeed(command)).contains(Agent.GREETING);
         assertThat(folder.resolve("recording.jfr")).isNotEmptyFile();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ensemble, G1", "operator, Serial", "tools, Serial"})
+    void collectorOfTheImageIsOnlyADefault(String image, String collector) throws Exception {
+        var java = Path.of("target", image, "root", Staged.JAVA, "bin/java");
+        var command = new ProcessBuilder(java.toString(), "-Xlog:gc", "-version");
+        command.environment().put("JAVA_TOOL_OPTIONS", "-XX:ActiveProcessorCount=1");
+        assertThat(Programs.succeed(command)).contains("Using " + collector);
+        command.environment().put("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC");
+        assertThat(Programs.succeed(command)).contains("Using Parallel");
     }
 
     static String monitoringOptions(Path folder) throws IOException {

@@ -61,7 +61,7 @@ class MemberStartTest {
     @ValueSource(
             strings = {
                 "-XX:-UseG1GC -XX:+UseSerialGC",
-                "-XX:-UseG1GC -XX:+UseZGC",
+                "-XX:+UseZGC",
                 "-XX:-UseCompactObjectHeaders",
                 "-Xmx32m",
                 "-Xmx40g",

@@ -3,7 +3,9 @@ package dev.quorate.ensemble.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.NeedsLinux;
+import dev.quorate.testkit.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +45,7 @@ class StartScriptTest {
                 "lib/zookeeper-env",
                 "lib/start-cache",
                 "lib/locale",
+                "lib/jvm-flags",
                 "lib/cpu-limit")) {
             Files.copy(Path.of("..", "bin", script), folder.resolve("bin").resolve(script));
         }
@@ -112,6 +115,49 @@ class StartScriptTest {
         assertThat(run(Map.of("QUORATE_JVM_FLAGS", "-XX:FreqInlineSize=325")).lines())
                 .containsSubsequence(
                         "@" + folder.toRealPath().resolve("bin/lib/compiler.options"), "-XX:FreqInlineSize=325");
+    }
+
+    /** A real JVM gets the script's flags and the user's variable. */
+    @ParameterizedTest
+    @CsvSource({
+        "QUORATE_JVM_FLAGS, -XX:+UseGCOverheadLimit, Using G1",
+        "QUORATE_JVM_FLAGS, -XX:+UseParallelGC, Using Parallel",
+        "QUORATE_JVM_FLAGS, @flags, Using Serial",
+        "_JAVA_OPTIONS, -XX:+UseSerialGC, Using Serial",
+        "JAVA_TOOL_OPTIONS, -XX:VMOptionsFile=flags, Using Serial",
+        "JAVA_TOOL_OPTIONS, -XX:MaxGCPauseMillis=77, MaxGCPauseMillis = 77",
+        "JAVA_TOOL_OPTIONS, -Xlog:gc+init*, Heap Max Capacity",
+        "JDK_JAVA_OPTIONS, @flags, FreqInlineSize = 99"
+    })
+    void flagOfTheUserWins(String variable, String flags, String expected) throws Exception {
+        Files.writeString(folder.resolve("flags"), "-XX:+UseSerialGC\n-XX:FreqInlineSize=99");
+        for (var file : List.of("compiler.options", "eager-compiler.options")) {
+            Files.copy(Path.of("../bin/lib", file), folder.resolve("bin/lib").resolve(file));
+        }
+        var java = new ProcessBuilder(Jvm.JAVA).directory(folder.toFile());
+        java.environment().put(variable, flags);
+        run(Map.of(variable, flags)).lines().stream()
+                .takeWhile(line -> !line.equals("-cp"))
+                .forEach(java.command()::add);
+        java.command().addAll(List.of("-Xlog:gc:stderr", "-XX:+PrintFlagsFinal", "-version"));
+
+        assertThat(Programs.succeed(java).replaceAll(" +", " ")).contains(expected);
+    }
+
+    @Test
+    void agentOfTheUserIsNotLoadedTwice() throws Exception {
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-javaagent:a.jar -XX:StartFlightRecording=duration=5m"))
+                        .lines())
+                .noneMatch(line -> line.startsWith("-javaagent") || line.startsWith("-XX:StartFlightRecording"));
+    }
+
+    @Test
+    void runtimeThatIsNotExecutableIsNamed() throws Exception {
+        Files.createFile(Files.createDirectories(folder.resolve("runtime/bin")).resolve("java"));
+        var script = new ProcessBuilder(
+                        "sh", "-c", "root=$PWD; . bin/lib/find-java; find_java_home() { false; }; find_java quorate")
+                .directory(folder.toFile());
+        assertThat(Programs.assertExit(2, script)).contains("runtime/bin/java is not executable");
     }
 
     /** {@code nproc} prints the value of this variable. */
