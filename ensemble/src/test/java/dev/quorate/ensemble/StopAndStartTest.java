@@ -74,7 +74,14 @@ class StopAndStartTest {
         }
     }
 
-    private ChildProcess launch(String name, String setting) throws IOException {
+    @Test
+    void startWithoutEpollIsReported() throws Exception {
+        try (var member = serving(launch("member", "", "-Dio.netty.transport.noNative=true"))) {
+            await().atMost(LIMIT).until(() -> member.logTail().contains("Running without epoll"));
+        }
+    }
+
+    private ChildProcess launch(String name, String setting, String... jvmFlags) throws IOException {
         Path config = Files.write(
                 folder.resolve(name + ".cfg"),
                 List.of(
@@ -83,9 +90,9 @@ class StopAndStartTest {
                         "clientPortAddress=127.0.0.1",
                         "admin.enableServer=false",
                         setting));
-        return new ChildProcess(
-                new ProcessBuilder(Jvm.running(Main.class.getName(), config.toString())),
-                folder.resolve(name + ".log"));
+        List<String> command = Jvm.running(Main.class.getName(), config.toString());
+        command.addAll(1, List.of(jvmFlags));
+        return new ChildProcess(new ProcessBuilder(command), folder.resolve(name + ".log"));
     }
 
     private ChildProcess serving(ChildProcess member) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.Programs;
+import dev.quorate.testkit.RawClient;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +133,23 @@ class TarballTest {
                     .isNotEmpty()
                     .noneMatch(name -> name.matches("(picocli|zookeeper|kubernetes|s3|tink|bc).*"));
         }
+    }
+
+    /** Netty fails in the same way if it cannot unpack its library, and if /tmp has noexec. */
+    @Test
+    void memberHasEpollWithoutATemporaryFolder() throws Exception {
+        var address = FreePorts.nextAddress();
+        Path file = Files.writeString(
+                folder.resolve("zoo.cfg"), "dataDir=data\nadmin.enableServer=false\nclientPort=" + address.getPort());
+        ProcessBuilder command = asUser("quorate-server", file.toString());
+        command.environment().put("QUORATE_JVM_FLAGS", "-Dquorate.bind=127.0.0.1 -Djava.io.tmpdir=/dev/null");
+        members.add(new ChildProcess(command, folder.resolve("log")));
+        await().atMost(LIMIT).until(() -> RawClient.mode(address, 1_000).isPresent());
+
+        assertThat(Path.of("/proc/" + members.getFirst().handle().pid() + "/maps"))
+                .content()
+                .contains("lib/native/libnetty_transport_native_epoll");
+        assertThat(folder.resolve("log")).content().doesNotContain("without epoll");
     }
 
     private void startMember(int id, String config) throws Exception {

@@ -19,6 +19,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The netty threads that all sockets of a member share. It uses epoll if available, otherwise NIO.
@@ -27,6 +29,8 @@ import java.util.concurrent.TimeUnit;
  * per member. Clients use the other threads, or the first if it is the only one.
  */
 public final class Network implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Network.class);
+
     private final EventLoopGroup loopGroup;
     private final EventLoopGroup clients;
     private final boolean epoll;
@@ -34,6 +38,14 @@ public final class Network implements AutoCloseable {
     /** @param threads the number of threads, at least 1 */
     public Network(int threads) {
         this.epoll = Epoll.isAvailable();
+        if (!epoll && System.getProperty("os.name").equals("Linux")) {
+            LOG.warn(
+                    "Running without epoll, so this member cannot limit the memory of sockets, or notice the failed host of"
+                            + " a paused client. If {} has noexec, name another folder with -Dio.netty.native.workdir. The"
+                            + " cause: {}",
+                    System.getProperty("java.io.tmpdir"),
+                    String.valueOf(Epoll.unavailabilityCause()));
+        }
         this.loopGroup = group(1, "loop");
         this.clients = threads == 1 ? loopGroup : group(threads - 1, "net");
     }
