@@ -1,7 +1,7 @@
 # Runs bin/release in a container. Jib, in the folder dist/images, defines the images themselves.
 #
 #   bin/release --docker --registry REGISTRY
-#   docker build --build-arg REGISTRY=REGISTRY --output dist/target/release .
+#   docker build --pull --build-arg REGISTRY=REGISTRY --output dist/target/release .
 #
 # The first form also fetches the base images with Docker's login, and passes on the proxy and the commit.
 

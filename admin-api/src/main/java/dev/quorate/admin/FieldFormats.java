@@ -109,7 +109,9 @@ final class FieldFormats {
                     : Long.parseLong(text);
         } catch (NumberFormatException e) {
             throw new InvalidValueException(
-                    parser, "is \"" + ReplyText.shorten(text) + "\": expected a number, or a string of 0x and hexadecimal digits");
+                    parser,
+                    "is \"" + ReplyText.shorten(text)
+                            + "\": expected a number, or a string of 0x and hexadecimal digits");
         }
     }
 

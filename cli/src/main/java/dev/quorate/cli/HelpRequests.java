@@ -20,7 +20,11 @@ final class HelpRequests {
     static void check(ParseResult root) {
         for (ParseResult parsed = root; parsed != null; parsed = parsed.subcommand()) {
             if (parsed.isUsageHelpRequested()) {
-                check(parsed, root.originalArgs().stream().takeWhile(word -> !word.equals("--")).toList());
+                check(
+                        parsed,
+                        root.originalArgs().stream()
+                                .takeWhile(word -> !word.equals("--"))
+                                .toList());
             }
         }
     }
@@ -36,7 +40,8 @@ final class HelpRequests {
         }
         if (takesData(parsed.commandSpec()) && isInPlaceOfData(parsed, words)) {
             throw new ParameterException(
-                    command, "A request for help must not stand in the place of DATA. If it is the data, put -- before it");
+                    command,
+                    "A request for help must not stand in the place of DATA. If it is the data, put -- before it");
         }
     }
 
@@ -48,7 +53,8 @@ final class HelpRequests {
     /** DATA is the last parameter, and follows the path. */
     private static boolean isInPlaceOfData(ParseResult parsed, List<String> words) {
         var given = parsed.matchedPositionals();
-        if (given.size() != parsed.commandSpec().positionalParameters().size() - 1 || parsed.hasMatchedOption("--file")) {
+        if (given.size() != parsed.commandSpec().positionalParameters().size() - 1
+                || parsed.hasMatchedOption("--file")) {
             return false;
         }
         String path = given.getLast().originalStringValues().getLast();

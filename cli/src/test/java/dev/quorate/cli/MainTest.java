@@ -80,8 +80,10 @@ class MainTest {
     @ValueSource(strings = {"-h2", "-hello", "-h", "--help", "--help=true", "-ph", "-x"})
     void dataThatStartsWithADashIsNoRequestForHelp(String data) {
         assertThat(cli.fails(ExitCode.USAGE, "set", "/a", data)).contains("put -- before");
-        assertThat(cli.fails(ExitCode.USAGE, "create", "/a", data, "--sequential")).contains("put -- before");
-        assertThat(cli.asPlugin().fails(ExitCode.USAGE, "set", "zk", "/a", data)).contains("put -- before");
+        assertThat(cli.fails(ExitCode.USAGE, "create", "/a", data, "--sequential"))
+                .contains("put -- before");
+        assertThat(cli.asPlugin().fails(ExitCode.USAGE, "set", "zk", "/a", data))
+                .contains("put -- before");
     }
 
     @Test

@@ -34,7 +34,13 @@ class PluginScriptTest {
     void install() throws IOException {
         Files.createDirectories(root.resolve("bin/lib"));
         for (String script : List.of(
-                "quorate", "kubectl-quorate", "lib/find-java", "lib/class-path", "lib/start-cache", "lib/locale", "lib/jvm-flags")) {
+                "quorate",
+                "kubectl-quorate",
+                "lib/find-java",
+                "lib/class-path",
+                "lib/start-cache",
+                "lib/locale",
+                "lib/jvm-flags")) {
             Files.copy(
                     Path.of("../bin", script), root.resolve("bin").resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }

@@ -140,6 +140,18 @@ class BuildToolsTest {
     }
 
     @Test
+    void buildThatShipsJavaNamesItAndHowToReplaceIt() throws Exception {
+        useAnyDownloader();
+        assertThat(run("bin/maven package -Pimages,runtime").output())
+                .contains("ships Java 25.0.1, from " + tools + "/temurin", "delete " + tools)
+                .doesNotContain("older than");
+
+        Files.writeString(machine.resolve("jdk/release"), "JAVA_VERSION=\"25\"\nJAVA_VERSION_DATE=\"2025-09-16\"\n");
+        assertThat(run("JAVA_HOME=$MACHINE/jdk bin/maven -P runtime package").output())
+                .contains("ships Java 25 of 2025-09-16", "older than", "update that JDK");
+    }
+
+    @Test
     void archiveWithoutAPublishedChecksumIsNotUnpacked() throws Exception {
         useAnyDownloader();
         published.put(ASSETS, ("[{\"link\": \"" + url() + "/jdk.tar.gz\"}]").getBytes(UTF_8));

@@ -47,6 +47,7 @@ class DockerEnginesTest {
               *deployment/coredns*) [ -z "$SLOW_DNS" ] || [ -e "$CALLS.dns" ] || { touch "$CALLS.dns"; exit 1; } ;;
               *kube-system*events*) echo "Failed to pull image" ;;
               */proc/sys/net/bridge) [ -z "$NO_BRIDGE" ] ;;
+              pull*maven*) [ -z "$OFFLINE" ] ;;
               build*) exit 1 ;;
             esac
             """;
@@ -124,6 +125,17 @@ class DockerEnginesTest {
     void baseOfAnotherArchitectureFailsBeforeTheBuild() throws Exception {
         assertThat(shell().attempt("SAVED=arm64 " + RELEASE).output()).contains(BASE + " is not for amd64");
         assertThat(calls()).doesNotContain("docker build");
+    }
+
+    @Test
+    void releasePullsItsDefaultBuildImageOrSaysThatItDidNot() throws Exception {
+        assertThat(shell().attempt(RELEASE).output()).doesNotContain("may be old");
+        assertThat(calls()).containsSubsequence("docker pull --quiet docker.io/library/maven:", "docker build ");
+
+        assertThat(shell().attempt("OFFLINE=true " + RELEASE).output())
+                .contains("may be old", "run: docker pull docker.io/library/maven:");
+        assertThat(shell().attempt(RELEASE + " --build-image own").output()).contains("run: docker pull own");
+        assertThat(calls()).doesNotContain("docker pull --quiet own").contains("BUILD_IMAGE=own");
     }
 
     @Test

@@ -59,7 +59,9 @@ public final class Main {
             return;
         }
         if (!MemoryBudget.ofProcess().hasMinimumHeap()) {
-            exit(ExitCode.USAGE, "The heap is too small: a member needs at least -Xmx" + MemoryBudget.MIN_HEAP_MIB + "m");
+            exit(
+                    ExitCode.USAGE,
+                    "The heap is too small: a member needs at least -Xmx" + MemoryBudget.MIN_HEAP_MIB + "m");
         }
         if (args[0].equals(THROWAWAY)) {
             runThrowaway();

@@ -51,7 +51,8 @@ class AdminBodiesTest {
             int chars = Integer.parseInt(refusal.body().replaceAll("(?s).*exceeds (\\d+) .*", "$1")) - 200;
             int bytes = chars / 4 * 3;
             assertThat(bytes).as("a znode of the default jute.maxbuffer fits").isGreaterThan(1 << 20);
-            assertThat(post(MIGRATION, AdminJson.write(MigrationRequest.begin(1))).statusCode())
+            assertThat(post(MIGRATION, AdminJson.write(MigrationRequest.begin(1)))
+                            .statusCode())
                     .isEqualTo(200);
 
             for (String invalid : List.of(

@@ -47,10 +47,13 @@ class DrainTest {
                 .post(() -> stall.completeOnTimeout(true, 2, TimeUnit.SECONDS).join());
 
         await().atMost(LIMIT).until(stall::isDone);
-        await().during(Duration.ofSeconds(1)).atMost(LIMIT).failFast(closing::isDone).untilAsserted(() -> {
-            lastClient.ping();
-            assertThat(lastClient.requireReply().xid()).isEqualTo(RawClient.PING_XID);
-        });
+        await().during(Duration.ofSeconds(1))
+                .atMost(LIMIT)
+                .failFast(closing::isDone)
+                .untilAsserted(() -> {
+                    lastClient.ping();
+                    assertThat(lastClient.requireReply().xid()).isEqualTo(RawClient.PING_XID);
+                });
     }
 
     @Test

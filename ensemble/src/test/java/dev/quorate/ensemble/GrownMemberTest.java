@@ -98,7 +98,8 @@ class GrownMemberTest {
     }
 
     private void growAndStop() throws Exception {
-        var members = List.of(servers.start("data1", lines), servers.start("data2", lines), servers.start("data3", lines));
+        var members =
+                List.of(servers.start("data1", lines), servers.start("data2", lines), servers.start("data3", lines));
         members.forEach(GrownMemberTest::awaitGrown);
         assertThat(log.contains("excluded from the quorum")).isFalse();
         members.reversed().forEach(servers::stop);

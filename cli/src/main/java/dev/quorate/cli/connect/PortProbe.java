@@ -93,7 +93,8 @@ record PortProbe(Kind kind, String finding) {
                     Kind.HTTP_PORT, "speaks HTTP, as the admin port does: use the client port, 2181 by default");
         } else if (reply.contains("not currently serving")) {
             return new PortProbe(
-                    Kind.CLIENT_PORT, "is not part of a quorum, refuses clients or is shutting down: 'quorate status' shows why");
+                    Kind.CLIENT_PORT,
+                    "is not part of a quorum, refuses clients or is shutting down: 'quorate status' shows why");
         } else if (reply.contains("READ-ONLY mode")) {
             return new PortProbe(
                     Kind.CLIENT_PORT, "is read-only, because it is not part of a quorum: 'quorate status' shows why");

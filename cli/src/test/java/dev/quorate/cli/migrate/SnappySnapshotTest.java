@@ -34,7 +34,14 @@ class SnappySnapshotTest {
         write(tree, snapshots.resolve("snapshot.c8.snappy"));
 
         String noFolder = "-Djava.io.tmpdir=" + Files.createFile(folder.resolve("tmp"));
-        assertThat(CliProcess.run(ExitCode.OK, List.of(noFolder), "import", "--check", "--allow-no-log", "--from", folder.toString()))
+        assertThat(CliProcess.run(
+                        ExitCode.OK,
+                        List.of(noFolder),
+                        "import",
+                        "--check",
+                        "--allow-no-log",
+                        "--from",
+                        folder.toString()))
                 .contains("znodes");
     }
 

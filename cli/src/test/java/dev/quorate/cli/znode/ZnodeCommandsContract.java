@@ -65,7 +65,8 @@ abstract class ZnodeCommandsContract {
         assertThat(rooted.fails(ExitCode.NOT_FOUND, "delete", "/b", "-ry")).contains("chroot /rooted");
 
         Cli mistyped = cli().env("QUORATE_SERVER", address() + "/rootde");
-        for (String command : new String[] {"ls /", "tree /", "du /", "stat /", "acl /a", "set /a x", "create /a/b -p"}) {
+        for (String command :
+                new String[] {"ls /", "tree /", "du /", "stat /", "acl /a", "set /a x", "create /a/b -p"}) {
             assertThat(mistyped.fails(ExitCode.NOT_FOUND, command.split(" ", -1)))
                     .contains("The chroot /rootde does not exist")
                     .doesNotContain("--parents");

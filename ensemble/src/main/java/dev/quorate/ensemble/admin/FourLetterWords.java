@@ -63,10 +63,7 @@ public final class FourLetterWords {
             case "stmk" -> setTraceMask(argument);
             case "isro" -> view.isReadOnly() ? "ro" : view.acceptsClients() ? "rw" : "null";
             case IS_SHUTTING_DOWN -> view.shuttingDown() ? "yes" : "no";
-            default ->
-                view.answers(word)
-                        ? renderWhileServing(word, view)
-                        : Diagnostics.NOT_SERVING + "\n";
+            default -> view.answers(word) ? renderWhileServing(word, view) : Diagnostics.NOT_SERVING + "\n";
         };
     }
 

@@ -107,7 +107,8 @@ public final class ListeningPort {
                 published,
                 bound.isSuccess()
                         ? "Listening on both"
-                        : "The published port cannot be opened: " + bound.cause().getMessage());
+                        : "The published port cannot be opened: "
+                                + bound.cause().getMessage());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete

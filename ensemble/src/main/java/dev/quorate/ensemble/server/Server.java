@@ -455,7 +455,10 @@ public final class Server implements AutoCloseable {
                         Map.entry(Routes.RECONFIG, membership::reconfig),
                         Map.entry(Routes.LEVEL, membership::raiseLevel),
                         Map.entry(Routes.RECOVER, new RecoverCommand(this::recover)::recover),
-                        Map.entry(Routes.MIGRATION, new MigrationCommand(member::submit, config.memory().budget())::step),
+                        Map.entry(
+                                Routes.MIGRATION,
+                                new MigrationCommand(
+                                        member::submit, config.memory().budget())::step),
                         Map.entry(Routes.TOP, new TopCommand(ask, member.sampler(), member::tenants)::sample),
                         Map.entry(Routes.SESSIONS, clientCommands::sessions),
                         Map.entry(Routes.SLOW, clientCommands::slowRequests),

@@ -22,7 +22,8 @@ final class IncarnationMismatch {
     static @Nullable Exclusion detect(Context context, @Nullable String dataLoss, boolean inSync) {
         boolean hasOtherDisk = context.membership().isBootstrapped()
                 && (context.configuration()
-                                .hasOtherIncarnation(context.id(), context.settings().incarnation())
+                                .hasOtherIncarnation(
+                                        context.id(), context.settings().incarnation())
                         || (!inSync && context.membership().hasOtherDiskInNewerConfiguration()));
         boolean resynchronized = context.history().lastZxid() != Zxid.NONE;
         if (!hasOtherDisk

@@ -170,7 +170,8 @@ class MembershipCommandsTest {
                                 "/v1/level",
                                 membership::raiseLevel,
                                 "/v1/migration",
-                                new MigrationCommand((step, outcome) -> submitted.add(step), MemoryBudget.ofHeap(1 << 30))::step),
+                                new MigrationCommand(
+                                        (step, outcome) -> submitted.add(step), MemoryBudget.ofHeap(1 << 30))::step),
                         Runnable::run)
                 .post(path, "secret", body, (code, type, text) -> response.complete(code + " " + text));
         return response;

@@ -319,8 +319,8 @@ class ZooKeeperFilesTest {
     @Test
     void listeningOnAllAddressesTurnsAnOwnLoopbackHostIntoAWildcard() throws Exception {
         Files.writeString(folder.resolve("myid"), "1");
-        var config = load(
-                "quorumListenOnAllIPs=true\nquorate.peerAuth=none\nserver.1=localhost:1:2;3\nserver.2=zk2:1:2;3");
+        var config =
+                load("quorumListenOnAllIPs=true\nquorate.peerAuth=none\nserver.1=localhost:1:2;3\nserver.2=zk2:1:2;3");
         assertThat(listensOnAllAddresses(config)).isTrue();
         assertThat(config.servers()).extracting(ServerLine::host).containsExactly("0.0.0.0", "zk2");
     }

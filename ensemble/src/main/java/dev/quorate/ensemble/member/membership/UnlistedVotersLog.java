@@ -44,8 +44,9 @@ final class UnlistedVotersLog {
     private void check(Configuration configuration) {
         List<Integer> absent = configuration.all().stream()
                 .map(ConfigMember::id)
-                .filter(member ->
-                        member != id && !listed.contains(member) && driver.peer().infoOf(member) == null)
+                .filter(member -> member != id
+                        && !listed.contains(member)
+                        && driver.peer().infoOf(member) == null)
                 .toList();
         if (configuration.version() != 0
                 && configuration.member(id) != null
