@@ -183,10 +183,14 @@ class HttpServerTest {
         var fitting = request.POST(BodyPublishers.ofString("x".repeat(1 << 20))).build();
         try (var slow = new Socket(address.getAddress(), address.getPort())) {
             slow.setSoTimeout(10_000);
-            slow.getOutputStream()
-                    .write(("POST /large HTTP/1.1\r\nAuthorization: Bearer secret\r\nExpect: 100-continue\r\n"
-                                    + "Content-Length: 1000000\r\n\r\n")
-                            .getBytes(StandardCharsets.US_ASCII));
+            String head = """
+                    POST /large HTTP/1.1
+                    Authorization: Bearer secret
+                    Expect: 100-continue
+                    Content-Length: 1000000
+
+                    """;
+            slow.getOutputStream().write(head.replace("\n", "\r\n").getBytes(StandardCharsets.US_ASCII));
             assertThat(slow.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
             assertThat(client.send(fitting, BodyHandlers.ofString()).statusCode())
                     .isEqualTo(503);
