@@ -8,6 +8,7 @@ import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.forecast.Forecast.Obstacle;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.Planner;
+import dev.quorate.operator.plan.objects.Drift;
 import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
@@ -23,6 +24,7 @@ import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.storage.RestoreStaging;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -140,7 +142,7 @@ final class Rehearsal {
         stopped.addAll(stops);
         Effect own = step.impact().effect();
         boolean endsRestart = step instanceof Step.StartMembers && stopped.containsAll(podsOnlyIn(observed, before));
-        if (own != Effect.None && !endsRestart) {
+        if (own != Effect.None && !endsRestart && !changesOnlyOwners(step, before)) {
             effect = Collections.max(List.of(effect, own));
             String message = StepDescriptions.message(step, observed.names());
             steps.add(new Forecast.Action(step.reason(), message, stops, !holds.isEmpty()));
@@ -153,6 +155,21 @@ final class Rehearsal {
         } else if (step instanceof Step.Bootstrap bootstrap) {
             bootstrap.missing().forEach(this::awaitStorageClass);
         }
+    }
+
+    /** A NetworkPolicy gets each new PVC as an owner, which no client notices. */
+    private static boolean changesOnlyOwners(Step step, ObservedState before) {
+        return step instanceof Step.ApplyObjects apply
+                && apply.objects().getFirst() instanceof NetworkPolicy policy
+                && before.live(policy)
+                        .filter(live -> !Drift.between(
+                                policy.edit()
+                                        .editMetadata()
+                                        .withOwnerReferences(List.of())
+                                        .endMetadata()
+                                        .build(),
+                                live))
+                        .isPresent();
     }
 
     private void refuse(Problem problem) {

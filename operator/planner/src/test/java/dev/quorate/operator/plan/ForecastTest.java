@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.access.AccessPolicy;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.forecast.Footprint;
 import dev.quorate.operator.forecast.Forecast;
@@ -95,6 +96,18 @@ class ForecastTest {
         apply(field, narrow);
         assertThat(forecast(field, wide).lockouts()).isEmpty();
         assertThat(forecast("readyTimeoutSeconds", "900").lockouts()).isEmpty();
+    }
+
+    @Test
+    void defaultPolicyShutsClientsOutButItsOwnersAreNoStep() {
+        cluster.annotations.put(Labels.CLIENT_NAMESPACES, "shop");
+        apply("auth", "{usersSecret: users, required: true}");
+        assertThat(forecast("auth", "{usersSecret: users}").lockouts())
+                .containsExactly("The default NetworkPolicy admits only clients in the namespaces ns, shop");
+        apply("auth", "{usersSecret: users}");
+        Forecast larger = forecast("replicas", "5");
+        assertThat(larger.lockouts()).isEmpty();
+        assertThat(larger.steps()).isNotEmpty().noneMatch(step -> step.message().contains("NetworkPolicy"));
     }
 
     @Test
