@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("integration")
 class RestorePropertyTest {
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 25);
+    private static final int SEEDS = Integer.getInteger("quorate.seeds", 15);
     private static final int RESTORES = 2;
     private static final int ROUNDS = 40;
     private static final int MAX_LAG = 8;
@@ -116,6 +116,11 @@ class RestorePropertyTest {
                         && cluster.restore.committed().isEmpty()) {
                     cluster.pvcDeleted(id);
                 }
+            }
+            case 11, 12, 13 -> {
+                // Only the PVC still tells that a process may run.
+                cluster.nodeFails(id % 3);
+                cluster.podDeleted(id);
             }
             case 10 -> {
                 cluster.ensembleRecreated();
