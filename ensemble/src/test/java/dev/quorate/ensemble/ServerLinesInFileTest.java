@@ -58,7 +58,7 @@ class ServerLinesInFileTest {
             servers.start("one", servers.serverLine(1), servers.serverLine(2), servers.serverLine(3))
                     .awaitServing();
             await().atMost(Duration.ofSeconds(60))
-                    .until(() -> log.contains("The ensemble's members are this standalone server alone"));
+                    .until(() -> log.contains("The ensemble's members are one standalone server"));
         }
     }
 

@@ -68,9 +68,9 @@ final class ServerLineProblems {
                                     lines.stream().map(id -> "server." + id).toList())
                             + (editors.size() == 1 ? " on member " : " on members ") + Words.list(editors)
                             + " has not changed the membership",
-                    "Start all listed servers. A single member then grows to three or more voters by itself. If this"
-                            + " warning stays, apply the file with " + COMMAND
-                            + ", and stop no retired server before that. Or undo the edit, and restart."));
+                    "Start all listed servers, and apply the file with " + COMMAND
+                            + ". Stop no retired server before that. Or undo the edit, and restart. Only a voter that"
+                            + " has always been alone applies its file by itself, to grow to three or more."));
         }
         return problems;
     }

@@ -94,7 +94,7 @@ final class PeerAddressBook {
                     "The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are"
                             + " only used to find them, and to grow a single member to three or more voters. Make other"
                             + " changes with 'quorate members'",
-                    inForce.members().isEmpty() ? "this standalone server alone" : text(inForce.members()),
+                    inForce.members().isEmpty() ? "one standalone server" : text(inForce.members()),
                     Zxid.text(inForce.version()),
                     text(seeds));
         }
