@@ -1,7 +1,7 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.PolicyChecks;
 import dev.quorate.operator.desired.config.MemberAuth;
 import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -18,9 +18,6 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -128,50 +124,11 @@ final class OptionalObjectReader {
                 .ifPresent(found::add);
         ObservedState all = adding(observed, found);
         if (DefaultPolicy.isUndecided(all) && !Boolean.TRUE.equals(all.spec().hibernated())) {
-            return all.with(chooseDefaults(all));
+            return all.with(new PolicyChecks(client).chooseDefaults(all));
         }
-        return DefaultPolicy.isLeaving(all) ? adding(all, otherPolicies(all).orElse(List.of())) : all;
-    }
-
-    private Defaults chooseDefaults(ObservedState observed) {
-        return otherPolicies(observed)
-                .flatMap(others -> others.isEmpty()
-                        ? unlessRefused(() -> tryPolicy(observed))
-                        : Optional.of(Defaults.OTHER_POLICY))
-                .orElse(Defaults.POLICY_REFUSED);
-    }
-
-    /** A dry run meets the Role, quotas and admission policies. */
-    private Defaults tryPolicy(ObservedState observed) {
-        client.resource(DefaultPolicy.policy(observed))
-                .patch(new PatchContext.Builder()
-                        .withPatchType(PatchType.SERVER_SIDE_APPLY)
-                        .withFieldManager(Actuator.FIELD_MANAGER)
-                        .withForce(true)
-                        .withDryRun(List.of("All"))
-                        .build());
-        return Defaults.ALL;
-    }
-
-    private Optional<List<NetworkPolicy>> otherPolicies(ObservedState observed) {
-        return unlessRefused(() -> DefaultPolicy.others(
-                observed,
-                client.resources(NetworkPolicy.class)
-                        .inNamespace(observed.names().namespace())
-                        .list()
-                        .getItems()));
-    }
-
-    /** Any other failure repeats the reconciliation, so that a brief outage does not decide for good. */
-    private static <T> Optional<T> unlessRefused(Supplier<T> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (KubernetesClientException e) {
-            if (!Actuator.isRefusal(e)) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return DefaultPolicy.isLeaving(all)
+                ? adding(all, new PolicyChecks(client).otherPolicies(all).orElse(List.of()))
+                : all;
     }
 
     private Optional<HasMetadata> find(
