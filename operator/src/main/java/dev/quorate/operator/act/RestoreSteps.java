@@ -47,7 +47,10 @@ record RestoreSteps(ApiCalls api) {
         return patch;
     }
 
-    /** Returns the live PVC, unless the switch to its cluster has begun. Only the data PVC records that. */
+    /**
+     * Returns the live PVC, unless the switch to its member has begun. Only the data PVC records that. An earlier attempt
+     * at the same request has the same cluster id, but another member.
+     */
     @Nullable
     PersistentVolumeClaim discardable(String name, ResourceNames names) {
         PersistentVolumeClaim live = api.client()
@@ -61,9 +64,14 @@ record RestoreSteps(ApiCalls api) {
         String clusterId = Objects.toString(ApiCalls.annotation(live, Labels.CLUSTER_ID), "");
         if (!Labels.isStaged(live)
                 || api.livePvcs(names).stream()
+                        .filter(pvc -> Objects.equals(memberId(pvc), memberId(live)))
                         .anyMatch(pvc -> clusterId.equals(ApiCalls.annotation(pvc, Labels.FOUNDED)))) {
             throw new StaleViewException("PVC " + name + " belongs to the ensemble now");
         }
         return live;
+    }
+
+    private static @Nullable String memberId(PersistentVolumeClaim pvc) {
+        return pvc.getMetadata().getLabels().get(Labels.MEMBER_ID);
     }
 }

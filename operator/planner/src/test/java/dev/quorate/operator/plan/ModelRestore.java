@@ -81,6 +81,7 @@ final class ModelRestore {
                 && pvc.uid.equals(step.uid())
                 && pvc.staged
                 && cluster.pvcs.values().stream()
+                        .filter(other -> other.identity.equals(pvc.identity))
                         .noneMatch(other -> pvc.identity.clusterId().equals(other.bootstrapMark))) {
             Stream.of(cluster.pvcs, cluster.logPvcs).forEach(all -> all.values().remove(pvc));
         }
