@@ -637,7 +637,7 @@ final class ClusterModel {
         logPvcs.values().forEach(pvc -> pvc.owned = false);
         owner = new Owner("zk", uid());
         bootstrapped = null;
-        if (pvcs.isEmpty()) { // no trace of the previous cluster remains
+        if (pvcs.values().stream().allMatch(pvc -> pvc.removed)) { // no member of the previous cluster remains
             bootstraps.clear();
             voters.clear();
             observers.clear();

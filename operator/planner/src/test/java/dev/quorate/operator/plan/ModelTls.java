@@ -78,6 +78,14 @@ final class ModelTls {
         return cluster.pods.values().stream().map(ModelTls::modes).distinct().toList();
     }
 
+    /** Leaves out removed members, which serve nothing, and whose Pods stay while the Ensemble is paused. */
+    List<TlsModes> modesOfMembers() {
+        return cluster.pods.entrySet().stream()
+                .filter(pod -> cluster.isMember(pod.getKey()) || pod.getKey() > cluster.highestId)
+                .map(pod -> modes(pod.getValue()))
+                .toList();
+    }
+
     /** The kubelet starts a Pod only when its Secret exists. */
     boolean canStart(ClusterModel.Member member) {
         return !modes(member).usesTls() || secret(ClusterModel.NAMES.memberCertificates()) != null;

@@ -45,7 +45,7 @@ class TlsPropertyTest {
             // The cluster may change between the observation and the step, and the step may be lost.
             ObservedState observed = cluster.observe();
             if (Diagnosis.of(observed).isEmpty()) {
-                assertThat(cluster.tls.modes())
+                assertThat(cluster.tls.modesOfMembers())
                         .as("TLS modes while no problem keeps the Ensemble from being Ready")
                         .containsOnly(TlsModes.of(cluster.spec.tls()));
             }
