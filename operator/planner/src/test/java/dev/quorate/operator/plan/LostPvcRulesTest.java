@@ -31,6 +31,22 @@ class LostPvcRulesTest {
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
     }
 
+    @Test
+    void unreadyMembersThatLoseTheirPvcsDoNotWaitForEachOther() {
+        cluster.reconcile();
+        for (int id : List.of(2, 3)) {
+            Objects.requireNonNull(cluster.pods.get(id))
+                    .pod
+                    .getSpec()
+                    .getContainers()
+                    .getFirst()
+                    .setImage(ClusterModel.UNREADY);
+            cluster.pvcDeleted(id);
+        }
+        cluster.reconcile();
+        assertThat(cluster.serving()).containsExactly(1, 4, 5);
+    }
+
     /** The Pod cannot start until the operator has admitted it. */
     @Test
     void pvcRestoredWhileOperatorIsDownIsNotMistakenForOriginal() {

@@ -168,8 +168,14 @@ public final class Replacements {
         return !membership.changing()
                 && observed.pods().keySet().stream()
                         .noneMatch(other -> observed.isTerminating(other) && observed.hasRecentReport(other))
-                && observed.areReady(membership, id)
+                && membership.all().stream().allMatch(other -> isFitBeside(observed, other, id))
                 && (MaintenanceWindows.isOpen(observed) || observed.losesVolume(id));
+    }
+
+    /** No restart can make a member Ready whose PVC is being deleted, so two of them must not wait for each other. */
+    private static boolean isFitBeside(ObservedState observed, int id, int replaced) {
+        boolean leaves = id == replaced || (observed.losesVolume(id) && observed.losesVolume(replaced));
+        return observed.isReady(id) || (leaves && observed.staysInSync(id));
     }
 
     private static Optional<String> requestReason(ObservedState observed, int id) {
