@@ -52,6 +52,9 @@ class OperatorUpgradeTest {
                             .getItems())
                     .as("policies that would cut off clients")
                     .isEmpty();
+            assertThat(Labels.annotation(ensemble.resource().require(), Labels.CLIENT_NAMESPACES))
+                    .as("the annotation with which PodPorts lifts such a policy")
+                    .isEmpty();
             ensemble.scenario("the image and the empty template removed from the spec", () -> {
                 ensemble.change("{\"image\":null,\"podTemplate\":null}");
                 ensemble.awaitSettled(3);
