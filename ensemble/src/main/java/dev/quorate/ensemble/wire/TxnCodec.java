@@ -131,7 +131,7 @@ public final class TxnCodec {
     private TxnCodec() {}
 
     public static Payload encode(Txn txn) {
-        ByteWriter out = new ByteWriter(HEADER_BYTES + 64 + estimate(txn.command()));
+        ByteWriter out = new ByteWriter(estimate(txn));
         out.writeByte(FORMAT);
         int id = txn.origin().id();
         out.writeInt(id == 0 && txn.requiredLevel() > FeatureLevel.ONE ? LEADER_ABOVE_LEVEL_ONE : id);
@@ -255,12 +255,39 @@ public final class TxnCodec {
         }
     }
 
+    /** The size is exact for the common writes with ASCII text, so that the writer's array needs no copy. */
+    private static int estimate(Txn txn) {
+        int bytes = HEADER_BYTES + 4 + (txn.flags() == TxnFlags.NONE ? 0 : 1 + 4) + estimate(txn.command());
+        for (AuthIdentity identity : txn.caller().identities()) {
+            bytes += estimate(identity);
+        }
+        return bytes;
+    }
+
     private static int estimate(Command command) {
-        return switch (command) {
-            case Command.Create create -> 64 + create.path().length() + length(create.data());
-            case Command.SetData set -> 16 + set.path().length() + length(set.data());
-            default -> 64;
-        };
+        int bytes = 1;
+        switch (command) {
+            case Command.Create create -> {
+                bytes += 4 + create.path().length() + 4 + length(create.data()) + 4 + 1;
+                for (Acl entry : create.acl()) {
+                    bytes += 4 + estimate(entry.identity());
+                }
+            }
+            case Command.SetData set -> bytes += 4 + set.path().length() + 4 + length(set.data()) + 4;
+            case Command.Delete delete -> bytes += 4 + delete.path().length() + 4;
+            case Command.Multi multi -> {
+                bytes += 4;
+                for (Command.Op op : multi.ops()) {
+                    bytes += estimate(op);
+                }
+            }
+            default -> bytes += 64;
+        }
+        return bytes;
+    }
+
+    private static int estimate(AuthIdentity identity) {
+        return 4 + identity.scheme().length() + 4 + identity.id().length();
     }
 
     private static int length(@Nullable Bytes bytes) {
