@@ -21,6 +21,11 @@ public final class PrometheusWriter implements MetricWriter {
     /** Counters are untyped, because the counter type would append {@code _total} to ZooKeeper's names. */
     private static final Collector.Type COUNTER = Collector.Type.UNKNOWN;
 
+    /** The values of a histogram's label {@code le}. */
+    private static final List<String> BOUNDS = Stream.concat(
+                    Histogram.BOUNDS_NS.stream().map(PrometheusWriter::formatSeconds), Stream.of("+Inf"))
+            .toList();
+
     private final List<MetricFamilySamples> families = new ArrayList<>();
 
     PrometheusWriter() {}
@@ -140,9 +145,10 @@ public final class PrometheusWriter implements MetricWriter {
         long[] counts = ns.cumulativeCounts();
         int last = counts.length - 1;
         var samples = new ArrayList<Sample>();
+        String bucket = name + "_bucket";
+        List<String> bucketLabels = append(labels, "le");
         for (int i = 0; i <= last; i++) {
-            var bound = i == last ? "+Inf" : formatSeconds(Histogram.BOUNDS_NS.get(i));
-            samples.add(new Sample(name + "_bucket", append(labels, "le"), append(values, bound), (double) counts[i]));
+            samples.add(new Sample(bucket, bucketLabels, append(values, BOUNDS.get(i)), (double) counts[i]));
         }
         samples.add(new Sample(name + "_count", labels, values, (double) counts[last]));
         samples.add(new Sample(name + "_sum", labels, values, ns.sum() / NS_PER_SECOND));
@@ -150,7 +156,9 @@ public final class PrometheusWriter implements MetricWriter {
     }
 
     private static List<String> append(List<String> list, String last) {
-        return Stream.concat(list.stream(), Stream.of(last)).toList();
+        var longer = new ArrayList<>(list);
+        longer.add(last);
+        return longer;
     }
 
     private static String formatSeconds(long ns) {
