@@ -278,12 +278,14 @@ final class ReadProcessor {
     }
 
     private Response getEphemerals(Request.GetEphemerals get, Caller caller) {
-        String prefix = get.prefix();
-        boolean all = prefix.isBlank() || prefix.strip().equals(ZnodePaths.ROOT);
+        String prefix = get.prefix().isBlank() || get.prefix().strip().equals(ZnodePaths.ROOT) ? "" : get.prefix();
         List<String> paths = new ArrayList<>();
-        for (String path : state.sessions.ephemerals(caller.sessionId())) {
+        for (String path : state.sessions.ephemerals(caller.sessionId()).tailSet(prefix)) {
+            if (!path.startsWith(prefix)) {
+                break;
+            }
             // A connection that resumes a session does not inherit the identities of the previous one.
-            if ((all || path.startsWith(prefix)) && confinement.mayRead(path)) {
+            if (confinement.mayRead(path)) {
                 paths.add(path);
             }
         }

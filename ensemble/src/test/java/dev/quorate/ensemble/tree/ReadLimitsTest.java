@@ -8,6 +8,7 @@ import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ChildNames;
+import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Refusal;
@@ -47,6 +48,16 @@ class ReadLimitsTest {
         assertThat(tree.tree.watchCount()).isEqualTo(WATCHES);
         assertThat(read(new Request.GetData("/a", false))).isInstanceOf(Response.Data.class);
         assertFailed(read(new Request.Exists("/0", true)), ErrorCode.NO_NODE);
+    }
+
+    @Test
+    void ephemeralsAreSelectedByTheirPrefix() {
+        assertThat(read(new Request.GetEphemerals("/b"))).isEqualTo(new Response.Ephemerals(List.of()));
+        List<String> all = List.of("/a", "/b", "/b1", "/c");
+        all.forEach(path -> tree.create(path, null, CreateMode.EPHEMERAL));
+
+        assertThat(read(new Request.GetEphemerals("/b"))).isEqualTo(new Response.Ephemerals(List.of("/b", "/b1")));
+        assertThat(read(new Request.GetEphemerals(" / "))).isEqualTo(new Response.Ephemerals(all));
     }
 
     @Test
