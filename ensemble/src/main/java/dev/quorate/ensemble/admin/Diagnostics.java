@@ -124,8 +124,7 @@ public final class Diagnostics {
 
     /** Returns the open client connections, oldest first. */
     List<ConnectionStats.Snapshot> connections() {
-        return metrics.clients().connections.stream()
-                .map(ConnectionStats::snapshot)
+        return ConnectionStats.snapshots(metrics.clients().connections).stream()
                 .sorted(Comparator.comparingLong(ConnectionStats.Snapshot::establishedMs))
                 .toList();
     }

@@ -79,7 +79,7 @@ public final class FourLetterWords {
                         view.isLeader(),
                         member.listings.sessions(),
                         member.listings.ephemeralsBySession(),
-                        member.connections());
+                        ConnectionStats.snapshots(member.metrics.clients().connections));
             case "wchs" -> renderWatchSummary();
             case "wchc" -> ListingText.watchesBySession(member.listings.watchesBySession());
             case "wchp" -> ListingText.watchesByPath(member.listings.watchesByPath());

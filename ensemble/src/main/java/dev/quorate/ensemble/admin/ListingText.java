@@ -135,6 +135,15 @@ final class ListingText {
 
     /** Replaces control characters and escapes those that reorder text, so that a path cannot forge a line or a name. */
     static String oneLine(String path) {
+        for (int i = 0; i < path.length(); i++) {
+            if (path.charAt(i) < ' ' || path.charAt(i) > '~') {
+                return escape(path);
+            }
+        }
+        return path;
+    }
+
+    private static String escape(String path) {
         var text = new StringBuilder(path.length());
         for (int i = 0; i < path.length(); i++) {
             char c = path.charAt(i);

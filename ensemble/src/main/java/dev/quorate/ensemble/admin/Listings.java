@@ -3,14 +3,14 @@ package dev.quorate.ensemble.admin;
 import dev.quorate.ensemble.member.MemberInspector;
 import dev.quorate.ensemble.member.MemberInspector.SessionExpiry;
 import dev.quorate.ensemble.tree.Confinement;
-import dev.quorate.ensemble.tree.model.SessionPath;
+import dev.quorate.ensemble.tree.model.SessionPaths;
 import dev.quorate.ensemble.tree.model.Tenants;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * Collects all sessions, ephemeral znodes or watches, for {@code dump}, {@code wchc} and {@code wchp}. It fetches one
@@ -20,7 +20,7 @@ import java.util.function.Function;
  * <p>These commands need no authentication, so the paths of tenants are left out.
  */
 final class Listings {
-    static final int SLICE = 1000;
+    static final int SLICE = 5000;
     /** The approximate memory that an element needs besides its path, until its answer is sent. */
     private static final int ELEMENT_BYTES = 64;
 
@@ -29,7 +29,7 @@ final class Listings {
     private final long maxBytes;
 
     /** Both are from the same zxid, because a tenant may be deleted between two calls on the loop. */
-    private record Slice(List<SessionPath> elements, Tenants tenants) {}
+    private record Slice(List<SessionPaths> sessions, Tenants tenants) {}
 
     /** Thrown instead of building an answer that could exhaust the heap. */
     static final class TooLongException extends RuntimeException {
@@ -76,26 +76,30 @@ final class Listings {
         return byPath;
     }
 
-    private Map<Long, List<String>> collect(Function<SessionPath, List<SessionPath>> sliceAfter) {
+    private Map<Long, List<String>> collect(LongFunction<List<SessionPaths>> sliceAfter) {
         var bySession = new LinkedHashMap<Long, List<String>>();
         long bytes = 0;
-        List<SessionPath> slice = List.of(SessionPath.START);
+        long lastId = Long.MIN_VALUE;
+        int count;
         do {
-            SessionPath last = slice.getLast();
-            Slice fetched = loop.await(() -> new Slice(sliceAfter.apply(last), member.tenants()));
-            slice = fetched.elements();
-            Confinement anonymous = Confinement.of(fetched.tenants(), List.of());
-            for (SessionPath element : slice) {
-                if (!anonymous.mayRead(element.path())) {
-                    continue;
+            long after = lastId;
+            Slice slice = loop.await(() -> new Slice(sliceAfter.apply(after), member.tenants()));
+            Confinement anonymous = Confinement.of(slice.tenants(), List.of());
+            count = 0;
+            for (SessionPaths session : slice.sessions()) {
+                lastId = session.sessionId();
+                List<String> paths = session.paths();
+                count += paths.size();
+                paths.removeIf(path -> !anonymous.mayRead(path));
+                for (String path : paths) {
+                    bytes += ELEMENT_BYTES + path.length();
                 }
-                bySession
-                        .computeIfAbsent(element.sessionId(), unused -> new ArrayList<>())
-                        .add(element.path());
-                bytes += ELEMENT_BYTES + element.path().length();
+                if (!paths.isEmpty()) {
+                    bySession.put(lastId, paths);
+                }
             }
             checkSize(bytes);
-        } while (slice.size() == SLICE);
+        } while (count >= SLICE);
         return bySession;
     }
 

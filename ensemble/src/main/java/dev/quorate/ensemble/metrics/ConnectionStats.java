@@ -2,6 +2,9 @@ package dev.quorate.ensemble.metrics;
 
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -121,7 +124,13 @@ public final class ConnectionStats {
         totalLatencyNs = 0;
     }
 
-    public synchronized Snapshot snapshot() {
+    /** Reads the clocks once, and counts back from the present, so that the times follow a corrected clock. */
+    public static List<Snapshot> snapshots(Collection<ConnectionStats> connections) {
+        long wallOffsetNs = Instant.EPOCH.until(Instant.now(), ChronoUnit.NANOS) - System.nanoTime();
+        return connections.stream().map(each -> each.snapshot(wallOffsetNs)).toList();
+    }
+
+    private synchronized Snapshot snapshot(long wallOffsetNs) {
         return new Snapshot(
                 address,
                 reading,
@@ -130,21 +139,16 @@ public final class ConnectionStats {
                 sent,
                 sessionId,
                 timeoutMs,
-                wallMs(establishedNs),
-                wallMs(lastReceivedNs) + timeoutMs,
+                toMs(wallOffsetNs + establishedNs),
+                toMs(wallOffsetNs + lastReceivedNs) + timeoutMs,
                 lastOperation,
                 lastXid,
                 lastZxid,
-                replies == 0 ? 0 : wallMs(lastReplyNs),
+                replies == 0 ? 0 : toMs(wallOffsetNs + lastReplyNs),
                 toMs(lastLatencyNs),
                 toMs(minLatencyNs),
                 replies == 0 ? 0 : toMs(totalLatencyNs / replies),
                 toMs(maxLatencyNs));
-    }
-
-    /** Counts back from the present, so that the result follows a corrected clock. */
-    private static long wallMs(long monotonicNs) {
-        return Instant.now().minusNanos(System.nanoTime() - monotonicNs).toEpochMilli();
     }
 
     private static long toMs(long ns) {

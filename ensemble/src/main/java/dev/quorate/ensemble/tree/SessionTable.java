@@ -3,7 +3,7 @@ package dev.quorate.ensemble.tree;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Session;
-import dev.quorate.ensemble.tree.model.SessionPath;
+import dev.quorate.ensemble.tree.model.SessionPaths;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -81,16 +81,15 @@ final class SessionTable {
 
     List<Session> after(long id, int limit) {
         List<Session> slice = new ArrayList<>();
-        for (var next = sessions.higherEntry(id);
-                next != null && slice.size() < limit;
-                next = sessions.higherEntry(next.getKey())) {
-            slice.add(next.getValue());
+        // A stream would first count the whole view.
+        for (var rest = sessions.tailMap(id, false).values().iterator(); rest.hasNext() && slice.size() < limit; ) {
+            slice.add(rest.next());
         }
         return slice;
     }
 
-    List<SessionPath> ephemeralsAfter(SessionPath last, int limit) {
-        return TreeListings.slice(ephemerals, paths -> paths, last, limit);
+    List<SessionPaths> ephemeralsAfter(long id, int limit) {
+        return TreeListings.slice(ephemerals, ArrayList::new, id, limit);
     }
 
     void put(Session session) {

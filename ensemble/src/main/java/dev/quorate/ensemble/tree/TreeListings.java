@@ -1,18 +1,17 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Session;
-import dev.quorate.ensemble.tree.model.SessionPath;
+import dev.quorate.ensemble.tree.model.SessionPaths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Lists sessions, ephemerals and watches in slices. A slice continues after the last element of the previous one, so
- * the tree may change between slices: an element that exists throughout is listed exactly once.
+ * Lists sessions, ephemerals and watches in slices of whole sessions. A slice continues after the last session of the
+ * previous one, so the tree may change between slices: an element that exists throughout is listed exactly once.
  */
 public final class TreeListings {
     private final SessionTable sessions;
@@ -32,8 +31,8 @@ public final class TreeListings {
         return sessions.after(sessionId, limit);
     }
 
-    public List<SessionPath> ephemeralsAfter(SessionPath last, int limit) {
-        return sessions.ephemeralsAfter(last, limit);
+    public List<SessionPaths> ephemeralsAfter(long sessionId, int limit) {
+        return sessions.ephemeralsAfter(sessionId, limit);
     }
 
     /** Returns the paths of a session's ephemerals, as a view that is valid until the tree changes. */
@@ -42,20 +41,22 @@ public final class TreeListings {
     }
 
     /** Like ZooKeeper's listings, this leaves out the watches that only {@code getChildren} sets. */
-    public List<SessionPath> watchesAfter(SessionPath last, int limit) {
-        return dataWatches.after(last, limit);
+    public List<SessionPaths> watchesAfter(long sessionId, int limit) {
+        return dataWatches.after(sessionId, limit);
     }
 
     /** Returns the number of a session's data watches and child watches. */
     public int watchCount(long sessionId) {
-        return dataWatches.paths(sessionId).size()
-                + childWatches.paths(sessionId).size();
+        return dataWatches.size(sessionId) + childWatches.size(sessionId);
     }
 
+    /** Returns the paths of a session's oldest watches, sorted. */
     public List<String> watchedPaths(long sessionId, int limit) {
-        return Stream.concat(dataWatches.paths(sessionId).stream(), childWatches.paths(sessionId).stream())
+        return Stream.concat(
+                        dataWatches.paths(sessionId, limit).stream(), childWatches.paths(sessionId, limit).stream())
                 .distinct()
                 .limit(limit)
+                .sorted()
                 .toList();
     }
 
@@ -63,17 +64,17 @@ public final class TreeListings {
         return dataWatches.summary();
     }
 
-    static <T> List<SessionPath> slice(
-            NavigableMap<Long, T> bySession, Function<T, NavigableSet<String>> pathsOf, SessionPath last, int limit) {
-        List<SessionPath> slice = new ArrayList<>();
-        for (var session : bySession.tailMap(last.sessionId(), true).entrySet()) {
-            long id = session.getKey();
-            NavigableSet<String> paths = pathsOf.apply(session.getValue());
-            for (String path : id == last.sessionId() ? paths.tailSet(last.path(), false) : paths) {
-                slice.add(new SessionPath(id, path));
-                if (slice.size() == limit) {
-                    return slice;
-                }
+    /** The slice ends with the session that brings it to {@code limit} paths. It is empty after the last session. */
+    static <T> List<SessionPaths> slice(
+            NavigableMap<Long, T> bySession, Function<T, List<String>> copyPaths, long afterId, int limit) {
+        List<SessionPaths> slice = new ArrayList<>();
+        int count = 0;
+        for (var session : bySession.tailMap(afterId, false).entrySet()) {
+            List<String> paths = copyPaths.apply(session.getValue());
+            slice.add(new SessionPaths(session.getKey(), paths));
+            count += paths.size();
+            if (count >= limit) {
+                break;
             }
         }
         return slice;

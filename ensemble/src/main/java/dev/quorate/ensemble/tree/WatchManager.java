@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ final class WatchManager {
     private final WatchSink sink;
     private final WatchTable data = new WatchTable();
     private final WatchTable child = new WatchTable();
-    private final TreeMap<Long, List<AuthIdentity>> identities = new TreeMap<>();
+    private final Map<Long, List<AuthIdentity>> identities = new HashMap<>();
     private final List<Change> changes = new ArrayList<>();
     private Tenants tenants = Tenants.NONE;
 

@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.Watcher.Watch;
 import dev.quorate.ensemble.tree.model.ReadLimits;
-import dev.quorate.ensemble.tree.model.SessionPath;
+import dev.quorate.ensemble.tree.model.SessionPaths;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +34,11 @@ final class WatchTable {
 
     static final int ANY = ONE_SHOT | PERSISTENT | RECURSIVE;
 
-    private static final int SHARDS = 256;
+    private static final int SHARD_BITS = 8;
 
-    private final List<Map<String, Map<Watcher, Integer>>> byPath = new ArrayList<>(SHARDS);
+    /** The oldest watch of each path. */
+    private final List<Map<String, Watch>> byPath = new ArrayList<>();
+
     private final TreeMap<Long, Watcher> bySession = new TreeMap<>();
     /** Removed watchers whose inactive watches are still in the path index. */
     private final ArrayDeque<Watcher> removed = new ArrayDeque<>();
@@ -62,30 +64,8 @@ final class WatchTable {
         }
     }
 
-    /** The watches of one session on its current connection, and their approximate size. */
-    private static final class Watcher {
-        final long session;
-        final TreeMap<String, Integer> paths = new TreeMap<>();
-        long bytes;
-        boolean isRemoved;
-
-        @Nullable
-        Group group;
-
-        Watcher(long session) {
-            this.session = session;
-        }
-
-        void countInGroup(int added, long addedBytes) {
-            if (group != null) {
-                group.size += added;
-                group.heapBytes += heapBytes(added, addedBytes);
-            }
-        }
-    }
-
     WatchTable() {
-        for (int i = 0; i < SHARDS; i++) {
+        for (int i = 0; i < 1 << SHARD_BITS; i++) {
             byPath.add(new HashMap<>());
         }
     }
@@ -95,8 +75,8 @@ final class WatchTable {
         return size;
     }
 
-    List<SessionPath> after(SessionPath last, int limit) {
-        return TreeListings.slice(bySession, watcher -> watcher.paths.navigableKeySet(), last, limit);
+    List<SessionPaths> after(long session, int limit) {
+        return TreeListings.slice(bySession, watcher -> watcher.paths(Integer.MAX_VALUE), session, limit);
     }
 
     /** The number of paths includes those whose inactive watches are not freed yet. */
@@ -106,49 +86,69 @@ final class WatchTable {
     }
 
     void add(long session, String path, int mode) {
+        purgeRemoved(2); // no limit counts inactive watches, so they must go faster than new ones come
         Watcher watcher = bySession.computeIfAbsent(session, Watcher::new);
-        int modes = watcher.paths.getOrDefault(path, 0);
-        set(watcher, path, modes, modes | mode);
+        Map<String, Watch> shard = shard(path);
+        Watch oldest = shard.get(path);
+        Watch watch = oldest == null ? null : watcher.find(oldest);
+        if (watch == null) {
+            watch = oldest == null ? watcher.add(path) : watcher.join(oldest);
+            shard.putIfAbsent(path, watch);
+            watcher.size++;
+            watcher.bytes += bytesOf(path);
+            count(watcher, 1, bytesOf(path));
+        }
+        setModes(watch, watch.modes | mode);
     }
 
     /** Moves the watches of a session to a group. A session without watches belongs to none. */
     void setGroup(long session, @Nullable Group group) {
         Watcher watcher = bySession.get(session);
         if (watcher != null) {
-            watcher.countInGroup(-watcher.paths.size(), -watcher.bytes);
+            count(watcher, -watcher.size, -watcher.bytes);
             watcher.group = group;
-            watcher.countInGroup(watcher.paths.size(), watcher.bytes);
+            count(watcher, watcher.size, watcher.bytes);
         }
     }
 
     boolean contains(long session, String path, int modes) {
-        Watcher watcher = bySession.get(session);
-        return watcher != null && (watcher.paths.getOrDefault(path, 0) & modes) != 0;
+        return find(session, path, modes) != null;
     }
 
     /** Removes the given modes, and returns true if any of them was set. */
     boolean remove(long session, String path, int modes) {
-        Watcher watcher = bySession.get(session);
-        int before = watcher == null ? 0 : watcher.paths.getOrDefault(path, 0);
-        if (watcher != null) {
-            set(watcher, path, before, before & ~modes);
+        Watch watch = find(session, path, modes);
+        if (watch != null) {
+            removeModes(watch, modes);
         }
-        return (before & modes) != 0;
+        return watch != null;
+    }
+
+    private @Nullable Watch find(long session, String path, int modes) {
+        Watcher watcher = bySession.get(session);
+        Watch oldest = shard(path).get(path);
+        Watch watch = watcher == null || oldest == null ? null : watcher.find(oldest);
+        return watch != null && (watch.modes & modes) != 0 ? watch : null;
     }
 
     /** Removes one mode from all watches of a session, and returns the paths that had it. */
     List<String> removeAll(long session, int mode) {
-        List<String> paths = paths(session).stream()
+        List<String> paths = paths(session, Integer.MAX_VALUE).stream()
                 .filter(path -> contains(session, path, mode))
                 .toList();
         paths.forEach(path -> remove(session, path, mode));
         return paths;
     }
 
-    /** Returns a live view of the paths that a session watches. */
-    Set<String> paths(long session) {
+    /** Returns the paths of a session's oldest watches. */
+    List<String> paths(long session, int limit) {
         Watcher watcher = bySession.get(session);
-        return watcher == null ? Set.of() : watcher.paths.keySet();
+        return watcher == null ? List.of() : watcher.paths(limit);
+    }
+
+    int size(long session) {
+        Watcher watcher = bySession.get(session);
+        return watcher == null ? 0 : watcher.size;
     }
 
     /** Returns the approximate size of a session's watches. */
@@ -175,9 +175,7 @@ final class WatchTable {
         Watcher watcher = bySession.remove(session);
         if (watcher != null) {
             watcher.isRemoved = true;
-            size -= watcher.paths.size();
-            watcher.countInGroup(-watcher.paths.size(), -watcher.bytes);
-            bytes -= watcher.bytes;
+            count(watcher, -watcher.size, -watcher.bytes);
             removed.add(watcher);
         }
     }
@@ -185,13 +183,12 @@ final class WatchTable {
     /** Frees up to {@code atMost} watches of removed sessions. One session may have 100,000 of them. */
     void purgeRemoved(int atMost) {
         for (int left = atMost; left > 0 && !removed.isEmpty(); left--) {
-            Watcher watcher = removed.getFirst();
-            Map.Entry<String, Integer> first = watcher.paths.pollFirstEntry();
-            if (first == null) {
+            Watch watch = removed.getFirst().oldest();
+            if (watch == null) {
                 removed.removeFirst();
             } else {
-                countRecursive(first.getKey(), first.getValue(), 0);
-                removeFromPath(watcher, first.getKey());
+                setModes(watch, 0);
+                free(watch);
             }
         }
     }
@@ -211,17 +208,15 @@ final class WatchTable {
         if (size == 0) {
             return Set.of();
         }
-        Map<Watcher, Integer> watchers = shard(path).get(path);
-        if (watchers == null && recursive.isEmpty()) {
+        List<Watch> watches = activeWatches(path);
+        if (watches.isEmpty() && recursive.isEmpty()) {
             return Set.of();
         }
-        Set<Long> fired = new LinkedHashSet<>();
-        if (watchers != null) {
-            for (Watcher watcher : List.copyOf(watchers.keySet())) {
-                if (!watcher.isRemoved && !isHiddenFrom.test(watcher.session)) {
-                    fired.add(watcher.session);
-                    remove(watcher.session, path, ONE_SHOT);
-                }
+        Set<Long> fired = LinkedHashSet.newLinkedHashSet(watches.size());
+        for (Watch watch : watches) {
+            if (!isHiddenFrom.test(watch.watcher.session)) {
+                fired.add(watch.watcher.session);
+                removeModes(watch, ONE_SHOT);
             }
         }
         if (!recursive.isEmpty() && path.length() > 1) {
@@ -248,60 +243,73 @@ final class WatchTable {
     }
 
     private void addRecursiveAt(String path, Set<Long> fired) {
-        Map<Watcher, Integer> watchers = shard(path).get(path);
-        if (watchers != null) {
-            watchers.forEach((watcher, modes) -> {
-                if (!watcher.isRemoved && (modes & RECURSIVE) != 0) {
-                    fired.add(watcher.session);
-                }
-            });
+        for (Watch watch : activeWatches(path)) {
+            if ((watch.modes & RECURSIVE) != 0) {
+                fired.add(watch.watcher.session);
+            }
         }
     }
 
-    private void set(Watcher watcher, String path, int before, int after) {
-        if (before == after) {
-            return;
+    private List<Watch> activeWatches(String path) {
+        Watch oldest = shard(path).get(path);
+        if (oldest == null) {
+            return List.of();
         }
-        countRecursive(path, before, after);
-        if (after != 0) {
-            shard(path).computeIfAbsent(path, key -> new LinkedHashMap<>(2)).put(watcher, after);
-            watcher.paths.put(path, after);
-            if (before == 0) {
-                watcher.bytes += bytesOf(path);
-                bytes += bytesOf(path);
-                size++;
-                watcher.countInGroup(1, bytesOf(path));
+        List<Watch> active = new ArrayList<>();
+        Watch watch = oldest;
+        do {
+            if (!watch.watcher.isRemoved) {
+                active.add(watch);
             }
+            watch = watch.nextOnPath;
+        } while (watch != oldest);
+        return active;
+    }
+
+    private void removeModes(Watch watch, int modes) {
+        setModes(watch, watch.modes & ~modes);
+        if (watch.modes != 0) {
             return;
         }
-        size--;
-        watcher.countInGroup(-1, -bytesOf(path));
-        removeFromPath(watcher, path);
-        watcher.paths.remove(path);
-        watcher.bytes -= bytesOf(path);
-        bytes -= bytesOf(path);
-        if (watcher.paths.isEmpty()) {
+        free(watch);
+        Watcher watcher = watch.watcher;
+        watcher.size--;
+        watcher.bytes -= bytesOf(watch.path);
+        count(watcher, -1, -bytesOf(watch.path));
+        if (watcher.size == 0) {
             bySession.remove(watcher.session);
         }
     }
 
-    private void countRecursive(String path, int before, int after) {
-        int more = (after & RECURSIVE) / RECURSIVE - (before & RECURSIVE) / RECURSIVE;
+    private void setModes(Watch watch, int modes) {
+        int more = (modes & RECURSIVE) / RECURSIVE - (watch.modes & RECURSIVE) / RECURSIVE;
         if (more != 0) {
-            recursive.merge(path.hashCode(), more, (count, added) -> count + added == 0 ? null : count + added);
+            recursive.merge(watch.path.hashCode(), more, (count, added) -> count + added == 0 ? null : count + added);
+        }
+        watch.modes = modes;
+    }
+
+    /** Counts watches in this table, and in the watcher's group. */
+    private void count(Watcher watcher, int added, long addedBytes) {
+        size += added;
+        bytes += addedBytes;
+        if (watcher.group != null) {
+            watcher.group.size += added;
+            watcher.group.heapBytes += heapBytes(added, addedBytes);
         }
     }
 
-    private void removeFromPath(Watcher watcher, String path) {
-        Map<String, Map<Watcher, Integer>> shard = shard(path);
-        Map<Watcher, Integer> watchers = shard.get(path);
-        if (watchers != null && watchers.remove(watcher) != null && watchers.isEmpty()) {
-            shard.remove(path);
+    private void free(Watch watch) {
+        watch.watcher.unlink(watch);
+        if (watch.nextOnPath == watch) {
+            shard(watch.path).remove(watch.path);
+        } else {
+            shard(watch.path).replace(watch.path, watch, watch.nextOnPath);
         }
     }
 
-    private Map<String, Map<Watcher, Integer>> shard(String path) {
-        int hash = path.hashCode();
-        return byPath.get((hash ^ (hash >>> 16)) & (SHARDS - 1));
+    /** Takes the high bits of a product. The low bits of the hash code select the bucket within the shard. */
+    private Map<String, Watch> shard(String path) {
+        return byPath.get((path.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - SHARD_BITS));
     }
 }

@@ -56,7 +56,7 @@ public final class ClientTable implements ClientListener {
     private static final long EXPORT_ROUND_MS = 100;
 
     /** Watches of disconnected clients that are purged in each batch. */
-    private static final int WATCHES_PURGED_PER_BATCH = 500;
+    private static final int WATCHES_PURGED_PER_BATCH = 4000;
 
     private final MemberSettings settings;
     private final Clock clock;

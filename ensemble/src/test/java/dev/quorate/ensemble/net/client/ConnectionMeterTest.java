@@ -9,6 +9,7 @@ import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ConnectionMeterTest {
@@ -31,7 +32,7 @@ class ConnectionMeterTest {
         assertThat(metrics.readLatencyNs.count()).isEqualTo(5);
         assertThat(latencies.sum()).isEqualTo(MILLISECONDS.toNanos(3 * 40 + 2 * 10));
         assertThat(metrics.totalReplyBytes.sum()).isEqualTo(100);
-        assertThat(stats.snapshot())
+        assertThat(ConnectionStats.snapshots(List.of(stats)).getFirst())
                 .returns(5L, ConnectionStats.Snapshot::sent)
                 .returns(0L, ConnectionStats.Snapshot::outstanding)
                 .returns(5L, ConnectionStats.Snapshot::lastXid)
