@@ -159,9 +159,7 @@ public final class CommandTree {
         }
         if (command instanceof EnsembleStatusCommand) {
             PositionalParamSpec name = spec.positionalParameters().getFirst();
-            spec.remove(name)
-                    .addPositional(
-                            name.toBuilder().arity("0..1").required(false).build());
+            makeOptional(spec, name);
         }
         for (PositionalParamSpec parameter : own) {
             spec.addPositional(parameter.toBuilder()
@@ -182,13 +180,25 @@ public final class CommandTree {
         }
         for (PositionalParamSpec parameter : List.copyOf(spec.positionalParameters())) {
             if (List.of(form.optional()).contains(parameter.paramLabel())) {
-                spec.remove(parameter)
-                        .addPositional(parameter.toBuilder()
-                                .arity("0..1")
-                                .required(false)
-                                .build());
+                makeOptional(spec, parameter);
             }
         }
+    }
+
+    /** With {@code toBuilder()}, picocli would keep the old arity for the help. */
+    private static void makeOptional(CommandSpec spec, PositionalParamSpec parameter) {
+        spec.remove(parameter)
+                .addPositional(PositionalParamSpec.builder()
+                        .paramLabel(parameter.paramLabel())
+                        .description(parameter.description())
+                        .type(parameter.type())
+                        .converters(parameter.converters())
+                        .getter(parameter.getter())
+                        .setter(parameter.setter())
+                        .initialValue(parameter.initialValue())
+                        .index(parameter.index())
+                        .arity("0..1")
+                        .build());
     }
 
     private static List<String> pluginExamples(CliCommand command, CommandSpec spec, String ensemble) {

@@ -104,6 +104,13 @@ class MainTest {
     }
 
     @Test
+    void helpShowsWhichParametersAreOptional() {
+        assertThat(cli.asPlugin().ok("restore", "--help").out()).contains("ENSEMBLE [BACKUP]");
+        assertThat(cli.asPlugin().ok("status", "--help").out()).contains("[OPTIONS] [ENSEMBLE]");
+        assertThat(cli.ok("restore", "--help").out()).contains("[OPTIONS] BACKUP");
+    }
+
+    @Test
     void helpGroupsTheCommands() {
         assertThat(cli.ok("--help").out())
                 .containsSubsequence("Znodes:", " ls ", "Diagnosis:", " status ", "Backups:", " restore ");

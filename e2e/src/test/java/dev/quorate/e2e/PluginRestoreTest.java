@@ -65,6 +65,8 @@ class PluginRestoreTest {
         assertThat(plugin.run("restore", "zk", "--file=s3://backups/a.qbk", "--yes")
                         .exitCode())
                 .isEqualTo(ExitCode.USAGE.code());
+        assertThat(plugin.run("restore", "zk", "--file=../a.qbk", "--yes").err())
+                .contains("without '..'");
         assertThat(cluster.ensemble("zk").require().getSpec().restore()).isNull();
 
         RestoreSpec latest = request("--latest");
