@@ -3,6 +3,7 @@ package dev.quorate.cli.backup;
 import dev.quorate.cli.backup.format.BackupKey;
 import dev.quorate.cli.backup.history.PointInTime;
 import dev.quorate.cli.backup.restore.MemberMemory;
+import dev.quorate.cli.backup.restore.PastTree;
 import dev.quorate.cli.backup.restore.SubtreeRestore;
 import dev.quorate.cli.backup.restore.TargetOptions;
 import dev.quorate.cli.backup.restore.TenantExposure;
@@ -216,9 +217,10 @@ public class RestoreCommand extends JobCommand {
         try (Location location = Location.parseBackup(source, s3)) {
             backup = StoredBackup.read(location, key, terminal());
         }
+        PastTree tree = PastTree.of(backup.tree());
         Denials live = target().denials(target().zooKeeper(), new KnownTenants(target()::impliedAdmin));
         try {
-            TenantExposure.ofCopy(backup.tree(), from, destination, live)
+            TenantExposure.ofCopy(tree, from, destination, live)
                     .ifPresent(exposure -> openData.require("Nothing was restored. No tenant is known to own "
                             + destination + ", so " + exposure
                             + ". Restore into a tenant's subtree. A tenant that is newer"
@@ -227,7 +229,7 @@ public class RestoreCommand extends JobCommand {
             throw ZooKeeperErrors.explain(e);
         }
         SubtreeRestore.Result done = SubtreeRestore.prepare(
-                        backup.tree(), target().zooKeeper(), live, from, destination, overwrite, terminal())
+                        tree, target().zooKeeper(), live, from, destination, overwrite, terminal())
                 .run();
         return new Result(
                 new SubtreeRestored(

@@ -31,8 +31,23 @@ final class ClientCalls {
     private static final int BUSIEST = 8;
     private static final Duration SAMPLE = Duration.ofSeconds(1);
 
+    /** The interval at which the page asks again. */
+    private static final Duration POLL = Duration.ofSeconds(3);
+
     private final Connections connections;
     private final Monitor monitor;
+    private final Recent<Selection, Listing> lastListing = new Recent<>(POLL);
+
+    private record Selection(String filter, Order order) {}
+
+    /** @param fetchedFor the offset that was asked for */
+    private record Listing(
+            int fetchedFor,
+            int total,
+            List<SessionsResponse.Session> matches,
+            List<Lock> locks,
+            List<String> unchecked,
+            List<String> remarks) {}
 
     /**
      * @param filter keeps the sessions whose id, address, tenant, identity or ephemeral paths contain it, and the locks
@@ -91,7 +106,29 @@ final class ClientCalls {
         this.monitor = monitor;
     }
 
+    /** Another page comes from the listing of the last poll. A repeated query is a poll, and fetches. */
     Sessions sessions(SessionQuery query) throws InterruptedException {
+        var selection = new Selection(query.filter(), query.order());
+        Listing listing = lastListing.get(selection);
+        if (listing == null || listing.fetchedFor() == query.offset()) {
+            listing = list(query);
+            lastListing.put(selection, listing);
+        }
+        List<SessionsResponse.Session> matches = listing.matches();
+        int wanted = Math.clamp(query.offset(), 0, Math.max(0, matches.size() - 1));
+        int offset = wanted - wanted % PAGE_SIZE;
+        return new Sessions(
+                listing.total(),
+                matches.size(),
+                offset,
+                PAGE_SIZE,
+                matches.stream().skip(offset).limit(PAGE_SIZE).map(this::row).toList(),
+                listing.locks(),
+                listing.unchecked(),
+                listing.remarks());
+    }
+
+    private Listing list(SessionQuery query) throws InterruptedException {
         var remarks = new ArrayList<String>();
         Map<Long, SessionsResponse.Session> sessions = fetch(true, remarks);
         String filter = query.filter().toLowerCase(Locale.ROOT);
@@ -100,9 +137,6 @@ final class ClientCalls {
                 .sorted(Comparator.comparingLong((SessionsResponse.Session session) -> rank(session, query.order()))
                         .reversed())
                 .toList();
-        int wanted = Math.clamp(query.offset(), 0, Math.max(0, matches.size() - 1));
-        int offset = wanted - wanted % PAGE_SIZE;
-
         if (sessions.values().stream()
                 .anyMatch(each -> each.ephemerals() > each.ephemeralPaths().size())) {
             remarks.add(
@@ -121,12 +155,10 @@ final class ClientCalls {
             remarks.add("Of " + Units.count(locks.size(), "lock") + ", the " + MAX_LOCKS
                     + " with the most waiters are listed");
         }
-        return new Sessions(
+        return new Listing(
+                query.offset(),
                 sessions.size(),
-                matches.size(),
-                offset,
-                PAGE_SIZE,
-                matches.stream().skip(offset).limit(PAGE_SIZE).map(this::row).toList(),
+                matches,
                 locks.stream()
                         .limit(MAX_LOCKS)
                         .map(lock -> new Lock(

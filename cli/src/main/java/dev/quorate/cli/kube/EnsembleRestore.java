@@ -82,8 +82,10 @@ public final class EnsembleRestore {
     }
 
     private Optional<EnsembleBackup> select(KubeTarget kube) {
-        if (file != null && (!file.matches("[^/].*[^/]") || file.contains("://") || ("/" + file + "/").contains("/../"))) {
-            throw CliException.usage("--file must be relative to the destination's folder, without '..', as in scheduled/NAME.qbk");
+        if (file != null
+                && (!file.matches("[^/].*[^/]") || file.contains("://") || ("/" + file + "/").contains("/../"))) {
+            throw CliException.usage(
+                    "--file must be relative to the destination's folder, without '..', as in scheduled/NAME.qbk");
         }
         List<EnsembleBackup> all =
                 kube.client().resources(EnsembleBackup.class).list().getItems();

@@ -19,9 +19,11 @@ import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.Relay;
 import java.io.ByteArrayInputStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.apache.zookeeper.CreateMode;
@@ -219,6 +222,51 @@ class ConsoleTest {
         assertThat(first.get("changes")).hasSize(180);
         assertThat(second.get("changes")).hasSize(91);
         assertThat(second.get("olderZxid").isNull()).isTrue();
+    }
+
+    @Test
+    void olderPagesAndTheUndoNeedTheTokenButNoFurtherReplay(@TempDir Path folder) throws Exception {
+        createZnode(client, "/ballast", new byte[900_000]);
+        createZnode(client, "/replayed/once/a", "good".getBytes(UTF_8));
+        String zxid = czxid("/replayed/once/a");
+        client.multi(Collections.nCopies(199, Op.setData("/replayed/once", EMPTY, -1)));
+        ZKUtil.deleteRecursive(client, "/replayed");
+        Path token = Files.writeString(folder.resolve("token"), InProcessEnsemble.TOKEN);
+        var cutting = new AtomicBoolean();
+        try (var relay = Relay.cutting(ensemble.adminAddress(1), 800_000, cutting::get);
+                var own = new RunningConsole(
+                        ensemble.cli().start("ui", "--allow-writes", "-e", relay.address(), "--token-file=" + token))) {
+            var older = query(
+                    "/replayed",
+                    own.call("history", query("/replayed", "")).get("olderZxid").asText());
+            var moment = Map.of("path", "/replayed/once", "zxid", zxid);
+            var undo = new HashMap<String, Object>(moment);
+            undo.put("fingerprint", own.call("preview-undo", moment).get("fingerprint"));
+            undo.putAll(Map.of("overwrite", false, "job", ""));
+
+            Files.writeString(token, "revoked");
+            assertThat(own.failure("history", older)).startsWith("DENIED");
+            assertThat(own.failure("preview-undo", moment)).startsWith("DENIED");
+            Files.writeString(token, InProcessEnsemble.TOKEN);
+
+            cutting.set(true);
+            assertThat(own.call("history", older).get("changes")).hasSize(3);
+            assertThat(own.call("undo", undo).get("created").asInt()).isEqualTo(3);
+            assertThat(client.getData("/replayed/once/a", false, null))
+                    .asString(UTF_8)
+                    .isEqualTo("good");
+            assertThat(own.call("preview-undo", moment).at("/counts/missing").asInt())
+                    .isZero();
+            assertThat(own.failure("history", query("/replayed", ""))).contains("Cannot read the history");
+        }
+    }
+
+    @Test
+    void repeatedQueryForSessionsFetchesThemAgain() throws Exception {
+        var query = Map.of("filter", "newcomer", "order", "NEWEST", "offset", 0);
+        assertThat(console.call("sessions", query).get("rows")).isEmpty();
+        application.connect("newcomer").exists("/", false);
+        assertThat(console.call("sessions", query).get("rows")).hasSize(1);
     }
 
     @Test

@@ -44,6 +44,7 @@ const CAUSES = {
   closeSession: 'its session was closed',
   deleteContainer: 'an empty container, or an expired TTL',
 };
+const NEWEST = { until: '', since: '' };
 const COLUMNS = [
   { title: '', width: '36px' },
   { title: 'Time', width: '150px' },
@@ -82,8 +83,8 @@ function details(change, onUndo) {
   );
 }
 
-/** Says where the list ends, and why. @param {ChangePage} page */
-function end({ changes, matches, olderZxid, logStartMs }) {
+/** Says where the list ends, and why. @param {ChangePage} page @param {number} sinceMs */
+function end({ changes, matches, olderZxid, logStartMs }, sinceMs) {
   const log = logStartMs
     ? `The retained log starts at ${dateTime(logStartMs)}. Earlier changes are only in backups.`
     : route.value.query.minutes
@@ -95,11 +96,11 @@ function end({ changes, matches, olderZxid, logStartMs }) {
     log,
     el(
       '.tools',
-      route.value.query.until && button('Newest', () => setQuery({ until: '' })),
+      route.value.query.until && button('Newest', () => setQuery(NEWEST)),
       matches > changes.length && `${number(matches - changes.length)} more`,
       olderZxid &&
         button('Older changes', () =>
-          go(address('history', route.value.path, { ...route.value.query, until: olderZxid })),
+          go(address('history', route.value.path, { ...route.value.query, until: olderZxid, since: `${sinceMs || ''}` })),
         ),
     ),
   );
@@ -109,10 +110,12 @@ export const historyPage = component([], () => {
   const typed = ref('');
   const open = ref(-1);
   const undoing = shallowRef(/** @type {Change | null} */ (null));
+  let sinceMs = 0;
   const history = useTask((options) => {
     const { path, query } = route.value;
     const kinds = KINDS[query.kind ?? ''] ?? Object.values(KINDS).flatMap((each) => each ?? []);
-    const sinceMs = query.minutes ? Date.now() - 60_000 * Number(query.minutes) : 0;
+    // Older pages keep the period of the first one, whose replay has already read them.
+    sinceMs = Number(query.since) || (query.minutes ? Date.now() - 60_000 * Number(query.minutes) : 0);
     return call('history', { path, kinds, sinceMs, toZxid: query.until ?? '', session: query.session ?? '' }, options);
   });
   function reload() {
@@ -150,16 +153,16 @@ export const historyPage = component([], () => {
       page.changes.length > 0
         ? table(COLUMNS, page.changes.flatMap(row))
         : blank('history', 'No changes', 'Nothing in the retained log matches this path and these filters.'),
-      end(page),
+      end(page, sinceMs),
     );
 
   function toolbar() {
     const { query } = route.value;
     /** @param {Record<string, string>} changes */
-    const filter = (changes) => setQuery({ ...changes, until: '' });
+    const filter = (changes) => setQuery({ ...changes, ...NEWEST });
     return form(
       '.row.toolbar',
-      () => go(address('history', normalize(typed.value), { ...query, until: '' })),
+      () => go(address('history', normalize(typed.value), { ...query, ...NEWEST })),
       input('Znode or subtree', typed.value, (next) => (typed.value = next), { class: 'mono' }),
       choice(
         'segments',

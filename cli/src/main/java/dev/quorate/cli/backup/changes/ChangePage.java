@@ -26,23 +26,69 @@ public record ChangePage(
         @Nullable Long logStartMs) {
     static final int SIZE = 200;
 
+    /** These bound what one replay keeps for the pages after the first. */
+    private static final int MAX_KEPT_CHANGES = 100 * SIZE;
+
+    private static final long MAX_KEPT_BYTES = 32 << 20;
+
+    /** The newest page, and some of those that follow it. */
+    public record Series(String clusterId, List<ChangePage> pages) {}
+
     private record Numbered(ZnodeChange change, long number) {}
 
-    private static final class Newest {
+    /** Keeps the newest changes: those of the first page, and as many more as fit. */
+    static final class Newest {
         private static final Comparator<Numbered> ORDER = Comparator.comparingLong(
                         (Numbered each) -> each.change().zxid())
                 .thenComparingLong(Numbered::number);
 
-        final PriorityQueue<Numbered> kept = new PriorityQueue<>(ORDER);
-        long count;
-        long newestDroppedZxid;
+        private final PriorityQueue<Numbered> kept = new PriorityQueue<>(ORDER);
+        private long keptBytes;
+        private long count;
+        private long newestDroppedZxid;
 
         void add(ZnodeChange change) {
             kept.add(new Numbered(change, count++));
-            if (kept.size() > SIZE) {
-                newestDroppedZxid =
-                        Math.max(newestDroppedZxid, kept.remove().change().zxid());
+            keptBytes += change.heapBytes();
+            while (kept.size() > MAX_KEPT_CHANGES || (kept.size() > SIZE && keptBytes > MAX_KEPT_BYTES)) {
+                ZnodeChange dropped = kept.remove().change();
+                keptBytes -= dropped.heapBytes();
+                newestDroppedZxid = Math.max(newestDroppedZxid, dropped.zxid());
             }
+        }
+
+        /** Returns the first page, and the following ones from which no change was dropped. */
+        List<ChangePage> pages(@Nullable Long logStartMs) {
+            List<ZnodeChange> all =
+                    kept.stream().sorted(ORDER.reversed()).map(Numbered::change).toList();
+            var pages = new ArrayList<ChangePage>();
+            int from = 0;
+            do {
+                int to = Math.min(all.size(), from + SIZE);
+                long nextZxid = Math.max(
+                        newestDroppedZxid, to < all.size() ? all.get(to).zxid() : 0);
+                // A page ends between two transactions, unless a single one exceeds it.
+                while (to > from
+                        && all.get(to - 1).zxid() == nextZxid
+                        && all.get(from).zxid() != nextZxid) {
+                    to--;
+                }
+                List<ZnodeChange> changes = all.subList(from, to);
+                Long olderZxid = count > to ? changes.getLast().previousZxid() : null;
+                pages.add(new ChangePage(changes, count - from, olderZxid, logStartMs));
+                from = to;
+                while (from < all.size()
+                        && all.get(from).zxid() == changes.getLast().zxid()) {
+                    from++;
+                }
+            } while (isComplete(all, from));
+            return pages;
+        }
+
+        private boolean isComplete(List<ZnodeChange> all, int from) {
+            return count == all.size()
+                    ? from < all.size()
+                    : from + SIZE <= all.size() && all.get(from + SIZE - 1).zxid() > newestDroppedZxid;
         }
     }
 
@@ -51,7 +97,7 @@ public record ChangePage(
      *
      * @param toZxid the last transaction to read; null for the present
      */
-    public static ChangePage read(
+    public static Series read(
             Admin admin,
             Feedback feedback,
             String path,
@@ -65,23 +111,9 @@ public record ChangePage(
             }
         });
         var reader = new ChangeReader(path, sinceMs, folder::add);
-        EnsembleHistory.replay(admin, new HistoryRequest(toZxid, null, sinceMs), feedback, reader);
+        String clusterId = EnsembleHistory.replay(admin, new HistoryRequest(toZxid, null, sinceMs), feedback, reader)
+                .clusterId();
         folder.finish();
-
-        var changes = new ArrayList<>(newest.kept.stream()
-                .sorted(Newest.ORDER.reversed())
-                .map(Numbered::change)
-                .toList());
-        // A page ends between two transactions, unless a single one exceeds it.
-        while (!changes.isEmpty()
-                && changes.getLast().zxid() == newest.newestDroppedZxid
-                && changes.getFirst().zxid() != newest.newestDroppedZxid) {
-            changes.removeLast();
-        }
-        return new ChangePage(
-                changes,
-                newest.count,
-                newest.count > changes.size() ? changes.getLast().previousZxid() : null,
-                reader.startTimeMs() > sinceMs ? reader.startTimeMs() : null);
+        return new Series(clusterId, newest.pages(reader.startTimeMs() > sinceMs ? reader.startTimeMs() : null));
     }
 }

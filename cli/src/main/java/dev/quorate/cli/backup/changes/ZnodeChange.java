@@ -48,6 +48,23 @@ public record ZnodeChange(
      */
     public record Content(byte @Nullable [] data, int dataBytes, List<String> acl) {}
 
+    /** Estimates the memory that it holds. */
+    long heapBytes() {
+        return 300 + path.length() + heapBytes(author.identities()) + heapBytes(before) + heapBytes(after);
+    }
+
+    private static long heapBytes(@Nullable Content content) {
+        return content == null ? 0 : (content.data() == null ? 0 : content.data().length) + heapBytes(content.acl());
+    }
+
+    private static long heapBytes(List<String> texts) {
+        long bytes = 64;
+        for (String text : texts) {
+            bytes += 64 + text.length();
+        }
+        return bytes;
+    }
+
     /** Returns this delete as the last of several. */
     ZnodeChange summarizing(Kind newKind, String top, long count, long firstUndoZxid) {
         return new ZnodeChange(

@@ -5,7 +5,6 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
-import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +31,7 @@ final class RestorePlan {
 
     long ephemerals;
 
-    private final OfflineTree tree;
+    private final PastTree tree;
     private final ZooKeeper client;
     private final boolean overwrite;
     private final Progress progress;
@@ -49,7 +48,7 @@ final class RestorePlan {
 
     record Overwrite(PlacedZnode znode, boolean data, boolean acl) {}
 
-    private RestorePlan(OfflineTree tree, ZooKeeper client, boolean overwrite, Progress progress) {
+    private RestorePlan(PastTree tree, ZooKeeper client, boolean overwrite, Progress progress) {
         this.tree = tree;
         this.client = client;
         this.overwrite = overwrite;
@@ -62,8 +61,7 @@ final class RestorePlan {
      *
      * @param overwrite whether existing znodes get the backup's data and ACL
      */
-    static RestorePlan of(
-            OfflineTree tree, ZooKeeper client, String from, String to, boolean overwrite, Progress progress)
+    static RestorePlan of(PastTree tree, ZooKeeper client, String from, String to, boolean overwrite, Progress progress)
             throws KeeperException, InterruptedException {
         SnapshotRecord.Znode top = tree.find(from);
         if (top == null) {

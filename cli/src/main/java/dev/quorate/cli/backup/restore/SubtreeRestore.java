@@ -11,7 +11,6 @@ import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.SignalNote;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.ensemble.offline.OfflineTree;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -66,13 +65,7 @@ public final class SubtreeRestore {
      * @param overwrite whether existing znodes get the backup's data and ACL
      */
     public static SubtreeRestore prepare(
-            OfflineTree tree,
-            ZooKeeper client,
-            Denials live,
-            String from,
-            String to,
-            boolean overwrite,
-            Feedback feedback)
+            PastTree tree, ZooKeeper client, Denials live, String from, String to, boolean overwrite, Feedback feedback)
             throws InterruptedException {
         try (var progress = feedback.progress("Checking znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
             RestorePlan plan = RestorePlan.of(tree, client, from, to, overwrite, progress);

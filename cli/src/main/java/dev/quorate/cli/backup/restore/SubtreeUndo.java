@@ -2,7 +2,6 @@ package dev.quorate.cli.backup.restore;
 
 import dev.quorate.admin.HistoryRequest;
 import dev.quorate.cli.backup.history.EnsembleHistory;
-import dev.quorate.cli.backup.history.TreeSource;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.terminal.CliException;
@@ -29,11 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares a subtree's earlier state, from the members' log, with the live tree, and brings that state back. */
 public final class SubtreeUndo {
+    static final String CONFIG = "/zookeeper/config";
+
     private static final int MAX_LISTED = 200;
     private static final int MAX_LISTED_DATA_BYTES = 16 << 10;
-    private static final String CONFIG = "/zookeeper/config";
+    private static final long MAX_COPY_BYTES = 64 << 20;
 
-    private final OfflineTree past;
+    private final PastTree past;
     private final ZooKeeper client;
     private final Feedback feedback;
     private final String top;
@@ -46,6 +47,27 @@ public final class SubtreeUndo {
     private long ephemerals;
     private long missingHash;
     private long changedHash;
+
+    /** A subtree as it was after one transaction. */
+    public static final class Past {
+        private final PastTree tree;
+        private final String top;
+        private final long zxid;
+        private final boolean mayBeKept;
+
+        private Past(OfflineTree whole, String top, long zxid) {
+            SubtreeCopy copy = SubtreeCopy.of(PastTree.of(whole), top, MAX_COPY_BYTES);
+            this.tree = copy == null ? PastTree.of(whole) : copy;
+            this.top = top;
+            this.zxid = zxid;
+            this.mayBeKept = copy != null && whole.lastZxid() == zxid;
+        }
+
+        /** Returns whether it holds little memory, and a later replay would give the same. */
+        public boolean mayBeKept() {
+            return mayBeKept;
+        }
+    }
 
     /** The start of a znode's data, which has {@code size} bytes in all. */
     public record Data(byte[] start, int size) {
@@ -72,31 +94,34 @@ public final class SubtreeUndo {
      */
     public record Counts(long missing, long changed, long unchanged, long ephemerals, long unreadable) {}
 
-    private SubtreeUndo(OfflineTree past, ZooKeeper client, Feedback feedback, String top) {
+    private SubtreeUndo(PastTree past, ZooKeeper client, Feedback feedback, String top) {
         this.past = past;
         this.client = client;
         this.feedback = feedback;
         this.top = top;
     }
 
-    /** Compares the subtree as it was after the transaction {@code zxid}. It changes nothing. */
-    public static SubtreeUndo compare(Admin admin, ZooKeeper client, Feedback feedback, String top, long zxid)
-            throws KeeperException, InterruptedException {
+    /** Reads the subtree as it was after the transaction {@code zxid}. */
+    public static Past replay(Admin admin, Feedback feedback, String top, long zxid) {
         if ((top + "/").startsWith(RestorePlan.SYSTEM_PATH + "/")) {
             throw CliException.usage(top + " belongs to the ensemble itself, and cannot be restored");
         }
-        TreeSource.requireEqualTrees(admin.serving(), "Repair that first: see the runbook QuorateTreesDiffer");
         OfflineTree past = EnsembleHistory.replay(
                 admin, new HistoryRequest(zxid, null, null), feedback, HistoryReplay.Listener.NONE);
-        SnapshotRecord.Znode znode = past.find(top);
-        if (znode == null) {
+        if (past.find(top) == null) {
             throw new CliException(ExitCode.NOT_FOUND, top + " did not exist at zxid " + Units.hex(zxid));
         }
-        var undo = new SubtreeUndo(past, client, feedback, top);
+        return new Past(past, top, zxid);
+    }
+
+    /** Compares the earlier subtree with the live one. It changes nothing. */
+    public static SubtreeUndo compare(Past past, ZooKeeper client, Feedback feedback)
+            throws KeeperException, InterruptedException {
+        var undo = new SubtreeUndo(past.tree, client, feedback, past.top);
         client.sync("/");
-        undo.requireSameEnsemble(zxid);
+        undo.requireSameEnsemble(past.zxid);
         try (var progress = feedback.progress("Comparing znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
-            undo.compareSubtree(top, znode, progress);
+            undo.compareSubtree(past.top, Objects.requireNonNull(past.tree.find(past.top)), progress);
             undo.pipeline.finish();
         }
         return undo;

@@ -32,13 +32,13 @@ public final class TenantExposure {
     public static Optional<String> withoutTenants(OfflineTree tree) {
         var exposed = new ArrayList<String>();
         for (Tenant tenant : tree.tenants().all()) {
-            describe(tree, tenant, tenant.path()).ifPresent(exposed::add);
+            describe(PastTree.of(tree), tenant, tenant.path()).ifPresent(exposed::add);
         }
         return sentence(exposed);
     }
 
     /** Says what every client could use in a live ensemble, once the subtree at {@code from} is copied to {@code to}. */
-    public static Optional<String> ofCopy(OfflineTree tree, String from, String to, Denials live)
+    public static Optional<String> ofCopy(PastTree tree, String from, String to, Denials live)
             throws KeeperException, InterruptedException {
         var exposed = new ArrayList<String>();
         for (Tenant tenant : tree.tenants().all()) {
@@ -57,14 +57,14 @@ public final class TenantExposure {
         return sentence(exposed);
     }
 
-    private static Optional<String> describe(OfflineTree tree, Tenant tenant, String top) {
+    private static Optional<String> describe(PastTree tree, Tenant tenant, String top) {
         long open = countOpen(tree, tree.find(top));
         return open == 0
                 ? Optional.empty()
                 : Optional.of(Units.count(open, "znode") + " of tenant " + tenant.name() + " at " + top);
     }
 
-    private static long countOpen(OfflineTree tree, SnapshotRecord.@Nullable Znode znode) {
+    private static long countOpen(PastTree tree, SnapshotRecord.@Nullable Znode znode) {
         if (znode == null) {
             return 0;
         }

@@ -102,7 +102,13 @@ class SubtreeRestoreTest {
             });
             var live = new Denials(client, "", "as the superuser", tenants);
             return SubtreeRestore.prepare(
-                    StoredBackup.read(location, null, terminal).tree(), client, live, path, path, false, feedback);
+                    PastTree.of(StoredBackup.read(location, null, terminal).tree()),
+                    client,
+                    live,
+                    path,
+                    path,
+                    false,
+                    feedback);
         }
     }
 
