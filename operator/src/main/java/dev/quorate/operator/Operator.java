@@ -54,7 +54,7 @@ public final class Operator implements AutoCloseable {
     /**
      * The longest retry delay. It is short, because consecutive reconciliations may each make progress and still fail.
      */
-    private static final long MAX_RETRY_MS = 10_000;
+    public static final Duration MAX_RETRY = Duration.ofSeconds(10);
 
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
     /** The limit on concurrent reconciliations. It bounds their memory and their calls to the API server. */
@@ -89,6 +89,12 @@ public final class Operator implements AutoCloseable {
      * @throws io.javaoperatorsdk.operator.OperatorException if the API server is unreachable or denies access
      */
     public static Operator start(KubernetesClient connection, Settings settings, Consumer<Throwable> onRestartNeeded) {
+        return start(connection, settings, MAX_RETRY, onRestartNeeded);
+    }
+
+    /** @param maxRetry replaces {@link #MAX_RETRY}, for a test that fails many reconciliations in a row */
+    public static Operator start(
+            KubernetesClient connection, Settings settings, Duration maxRetry, Consumer<Throwable> onRestartNeeded) {
         var election = settings.lease().map(lease -> new LeaderElection(connection, lease, onRestartNeeded));
         var discrepancies = new Discrepancies(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         Set<SharedIndexInformer<?>> informers = ConcurrentHashMap.newKeySet();
@@ -124,20 +130,21 @@ public final class Operator implements AutoCloseable {
         var controllers = new ArrayList<RegisteredController<?>>();
         controllers.add(framework.register(
                 reconciler,
-                overrider -> configure(overrider, readable).withOnUpdateFilter(Operator::isRelevantUpdate)));
+                overrider -> configure(overrider, readable, maxRetry).withOnUpdateFilter(Operator::isRelevantUpdate)));
         if (OptionalKinds.canList(client, readable, EnsembleTenant.class, "Tenants", Level.INFO)) {
             var tenants = new TenantResources(client, namespaces, reconciler.states());
             controllers.add(framework.register(
-                    new TenantReconciler(client, tenants, reconciler), overrider -> configure(overrider, readable)));
+                    new TenantReconciler(client, tenants, reconciler),
+                    overrider -> configure(overrider, readable, maxRetry)));
             controllers.add(framework.register(
-                    new TenantRevoker(client, tenants), overrider -> configure(overrider, readable)));
+                    new TenantRevoker(client, tenants), overrider -> configure(overrider, readable, maxRetry)));
         }
         var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry, access, reconciler.states());
         if (BackupSupport.isAvailable(client, readable, settings.toolsImage())) {
-            controllers.add(framework.register(jobs, overrider -> configure(overrider, readable)));
+            controllers.add(framework.register(jobs, overrider -> configure(overrider, readable, maxRetry)));
             controllers.add(framework.register(
                     new BackupReconciler(client, settings.toolsImage(), reconciler, access),
-                    overrider -> configure(overrider, readable)));
+                    overrider -> configure(overrider, readable, maxRetry)));
         } else {
             reconciler.states().reportBackupsUnavailable();
         }
@@ -145,7 +152,7 @@ public final class Operator implements AutoCloseable {
         if (hasRollouts) {
             controllers.add(framework.register(
                     new RolloutReconciler(client, fleet, registry, reconciler),
-                    overrider -> configure(overrider, Set.of(ownNamespace))));
+                    overrider -> configure(overrider, Set.of(ownNamespace), maxRetry)));
         }
         var caches = new CacheMonitor(
                 framework, informers, client, discrepancies, OperatorMetrics::onStaleCache, onRestartNeeded);
@@ -241,7 +248,7 @@ public final class Operator implements AutoCloseable {
     }
 
     private static <T extends HasMetadata> ControllerConfigurationOverrider<T> configure(
-            ControllerConfigurationOverrider<T> overrider, Set<String> namespaces) {
+            ControllerConfigurationOverrider<T> overrider, Set<String> namespaces, Duration maxRetry) {
         if (namespaces.isEmpty()) {
             overrider.watchingAllNamespaces();
         } else {
@@ -253,7 +260,7 @@ public final class Operator implements AutoCloseable {
                         .withoutMaxAttempts()
                         .setInitialInterval(FIRST_RETRY_MS)
                         .setIntervalMultiplier(RETRY_FACTOR)
-                        .setMaxInterval(MAX_RETRY_MS));
+                        .setMaxInterval(maxRetry.toMillis()));
     }
 
     /** Filters out updates of the status, which the operator itself writes. */

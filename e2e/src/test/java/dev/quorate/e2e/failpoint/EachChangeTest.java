@@ -28,8 +28,8 @@ class EachChangeTest {
     /** Shorter than the operator's periodic resync. */
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** The operator's longest delay before it retries. */
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
+    /** The longest delay before a retry while reads fail. A new Ensemble fails about twenty reconciliations in a row. */
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
     /** Far longer than a stage takes on a busy machine. */
     private static final Duration STUCK_AFTER = Duration.ofMinutes(15);
@@ -42,10 +42,11 @@ class EachChangeTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void lifeCycleCompletesWhenEveryCallFailsOnce(FaultInjectingProxy.Failure failure, @TempDir Path folder)
             throws Exception {
+        Duration maxRetry = failure == FaultInjectingProxy.Failure.UNREADABLE ? MAX_BACKOFF : Operator.MAX_RETRY;
         try (var cluster = ModelCluster.start(folder, "127.79." + NETWORKS.getAndIncrement());
                 var proxy = FaultInjectingProxy.open(cluster.url(), FaultInjectingProxy.Rules.failing(failure));
                 var connection = ModelCluster.connect(proxy.url());
-                var operator = Operator.start(connection, ModelCluster.SETTINGS, lost -> {})) {
+                var operator = Operator.start(connection, ModelCluster.SETTINGS, maxRetry, lost -> {})) {
             assertThat(operator.httpPort()).isEmpty();
             new LifecycleScenarios(cluster).runAll((what, isDone) -> reach(proxy, failure, what, isDone));
             Durations.compare(

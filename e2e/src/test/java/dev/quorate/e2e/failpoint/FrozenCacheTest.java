@@ -70,7 +70,8 @@ class FrozenCacheTest {
             "a member is replaced", new Losses(1, 1),
             "moved to another StorageClass", new Losses(3, 3),
             "recreated", new Losses(3, 0),
-            "recovered from a lost quorum", new Losses(2, 2));
+            "recovered from a lost quorum", new Losses(2, 2),
+            "restored", new Losses(3, 3));
 
     enum Freeze {
         HOLDER_BEFORE_THE_STAGE,
@@ -166,9 +167,11 @@ class FrozenCacheTest {
                 @Override
                 public void eventReceived(Action action, T object) {
                     var metadata = object.getMetadata();
-                    if (action == Action.DELETED
-                            || object.isMarkedForDeletion()
-                            || metadata.getAnnotations().containsKey(Labels.REMOVED)) {
+                    // A restore's new PVC has this annotation too, until the switch.
+                    boolean removed = Labels.annotation(object, Labels.REMOVED)
+                            .filter(mark -> !mark.equals(Labels.STAGED))
+                            .isPresent();
+                    if (action == Action.DELETED || object.isMarkedForDeletion() || removed) {
                         lost.put(metadata.getUid(), metadata.getName());
                     }
                 }

@@ -119,7 +119,7 @@ public final class Actuator {
             case Step.StopMembers stop -> members.stopAll(stop, names);
             case Step.SwitchCluster change -> new RestoreSteps(api).switchCluster(change, names, owner);
             case Step.RecordEpoch record ->
-                api.annotateEnsemble(Labels.EPOCH, Long.toString(record.epoch()), names, owner);
+                api.annotateEnsemble(Map.of(Labels.EPOCH, Long.toString(record.epoch())), names, owner);
             case Step.LabelPods label -> label(label, names);
             case Step.AddLearners add -> members.addLearners(add, names, owner);
             case Step.ChangeMembers change -> members.changeMembers(change, names);
@@ -435,10 +435,13 @@ public final class Actuator {
      */
     private boolean markBootstrapped(Step.MarkBootstrapped step, ResourceNames names, Owner owner) {
         if (step.ensemble()) {
-            Defaults.stored(Map.of(), api.livePvcs(names))
-                    .map(Defaults::text)
-                    .ifPresent(text -> api.annotateEnsemble(Labels.DEFAULTS, text, names, owner));
-            api.annotateEnsemble(Labels.FOUNDED, step.clusterId(), names, owner);
+            api.annotateEnsemble(
+                    Defaults.stored(Map.of(), api.livePvcs(names))
+                            .map(Defaults::text)
+                            .map(text -> Map.of(Labels.FOUNDED, step.clusterId(), Labels.DEFAULTS, text))
+                            .orElse(Map.of(Labels.FOUNDED, step.clusterId())),
+                    names,
+                    owner);
         }
         String bootstrappedPatch = api.annotationPatch(Labels.FOUNDED, "true").toString();
         client

@@ -114,9 +114,9 @@ final class ApiCalls {
     }
 
     /** Annotates the Ensemble, unless another one has taken its name. */
-    boolean annotateEnsemble(String key, String value, ResourceNames names, Owner owner) {
-        ObjectNode patch = annotationPatch(key, value);
-        metadata(patch).put("uid", owner.uid());
+    boolean annotateEnsemble(Map<String, String> annotations, ResourceNames names, Owner owner) {
+        ObjectNode patch = mapper.createObjectNode();
+        metadata(patch).put("uid", owner.uid()).set("annotations", mapper.valueToTree(annotations));
         client.resources(Ensemble.class)
                 .inNamespace(names.namespace())
                 .withName(names.ensemble())

@@ -6,6 +6,7 @@ import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ record RestoreSteps(ApiCalls api) {
         ApiCalls.metadata(keep).putArray("ownerReferences");
         step.oldPvcs().forEach(pvc -> api.patchPvc(names, pvc, keep));
         if (!step.clusterId().equals(ApiCalls.annotation(api.liveEnsemble(names, owner), Labels.FOUNDED))) {
-            api.annotateEnsemble(Labels.FOUNDED, step.clusterId(), names, owner);
+            api.annotateEnsemble(Map.of(Labels.FOUNDED, step.clusterId()), names, owner);
         }
 
         ObjectNode release = api.annotationPatch(Labels.REMOVED, null);
