@@ -34,7 +34,7 @@ import javax.crypto.spec.PBEKeySpec;
  */
 public final class Pem {
     private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*+.*?)-----END \\1-----", Pattern.DOTALL);
     private static final String BEGIN = "-----BEGIN ";
 
     private static final int DER_OCTET_STRING = 0x04;
@@ -43,8 +43,16 @@ public final class Pem {
 
     private record Block(String label, String body) {
         byte[] decode() throws GeneralSecurityException {
+            // The operator reads certificates in every reconciliation, and a regular expression is slow at this.
+            var base64 = new StringBuilder(body.length());
+            for (int i = 0; i < body.length(); i++) {
+                char c = body.charAt(i);
+                if (c != ' ' && (c < '\t' || c > '\r')) {
+                    base64.append(c);
+                }
+            }
             try {
-                return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
+                return Base64.getDecoder().decode(base64.toString());
             } catch (IllegalArgumentException notBase64) {
                 throw new GeneralSecurityException("the " + label + " block is not valid base64", notBase64);
             }
@@ -221,7 +229,7 @@ public final class Pem {
                 .results()
                 .map(match -> new Block(match.group(1), match.group(2)))
                 .toList();
-        if (blocks.size() != text.split(BEGIN, -1).length - 1) {
+        if (blocks.size() != (text.length() - text.replace(BEGIN, "").length()) / BEGIN.length()) {
             throw new GeneralSecurityException("a PEM block has no END line, so the file is truncated");
         }
         // Windows shells append UTF-16, whose blocks would be skipped.
