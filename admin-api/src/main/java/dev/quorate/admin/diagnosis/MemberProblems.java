@@ -14,6 +14,14 @@ final class MemberProblems {
 
     static List<Problem> of(Observation member, List<Observation> all, Platform platform) {
         return switch (member.response()) {
+            case Silence silence
+            when !silence.asked() ->
+                List.of(Problem.failure(
+                        Code.MemberUnreachable,
+                        member.id(),
+                        member.name() + (silence.servesAnyway() ? " serves, but" : " was not asked, because")
+                                + " its admin port is unknown",
+                        "Name the admin port of each member in --endpoints."));
             case Silence silence ->
                 List.of(Problem.failure(
                         Code.MemberUnreachable,
@@ -44,7 +52,8 @@ final class MemberProblems {
         return silence.error().contains("timed out")
                 ? "Its process may be paused or swapping, or its host down or cut off. Check the host, then the process"
                         + " with 'ps -o stat,wchan', and restart it if it hangs."
-                : "Check that its process runs: 'systemctl status quorate'. If it has exited, its log says why.";
+                : "Check that its process runs: 'systemctl status quorate'. If it has exited, its log says why."
+                        + " If it has another admin port, name that in --endpoints.";
     }
 
     private static List<Problem> of(Observation member, Answer answer, List<Observation> all, Platform platform) {

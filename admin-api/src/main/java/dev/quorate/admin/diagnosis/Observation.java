@@ -36,8 +36,20 @@ public record Observation(
         }
     }
 
-    /** @param servesAnyway whether the leader or Kubernetes says that the member is in sync */
-    public record Silence(String error, boolean servesAnyway) implements Response {}
+    /**
+     * @param servesAnyway whether another member or Kubernetes says that the member is in sync
+     * @param asked false if its admin port is unknown, and nothing shows that it is down
+     */
+    public record Silence(String error, boolean servesAnyway, boolean asked) implements Response {
+        public Silence(String error, boolean servesAnyway) {
+            this(error, servesAnyway, true);
+        }
+    }
+
+    /** Returns whether nothing shows if the member serves. */
+    boolean isUnknown() {
+        return response instanceof Silence silence && !silence.asked() && !silence.servesAnyway();
+    }
 
     /** Returns whether the member counts toward the quorum now, and is not about to stop. */
     boolean isServingVoter() {

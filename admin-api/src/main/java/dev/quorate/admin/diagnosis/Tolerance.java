@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 public record Tolerance(
         int members, @Nullable Integer nodes, @Nullable Integer zones) {
 
-    /** Returns null unless a quorum is known to serve. */
+    /** Returns null unless a quorum is known to serve, and the state of every voter is known. */
     static @Nullable Tolerance of(List<Observation> members) {
         List<Observation> serving =
                 members.stream().filter(Observation::isServingVoter).toList();
         int spare = serving.size() - quorum(members);
-        return spare < 0
+        return spare < 0 || members.stream().anyMatch(member -> member.voter() && member.isUnknown())
                 ? null
                 : new Tolerance(
                         spare, domains(serving, Observation::node, spare), domains(serving, Observation::zone, spare));

@@ -147,7 +147,11 @@ public final class EnsembleRestore {
         Duration age = Duration.between(stateTime(backup), Instant.now());
         return ", with " + Units.count(Objects.requireNonNullElse(status.znodes(), 0L), "znode") + " as of "
                 + stateTime(backup) + ", "
-                + (age.toHours() < 2 ? Units.count(age.toMinutes(), "minute") : Units.count(age.toHours(), "hour"))
+                + (age.toMinutes() < 1
+                        ? "less than a minute"
+                        : age.toHours() < 2
+                                ? Units.count(age.toMinutes(), "minute")
+                                : Units.count(age.toHours(), "hour"))
                 + " ago"
                 + (clusterId.equals(status.clusterId())
                         ? ""

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One row for each Ensemble, the worst first. It asks no member, so it shows what the operator has last seen. */
@@ -82,9 +83,16 @@ record FleetReport(List<Row> ensembles) {
                 status.map(EnsembleStatus::backup)
                         .map(BackupStatus::lastSuccessTime)
                         .orElse(null),
-                status.map(EnsembleStatus::tls).map(TlsStatus::notAfter).orElse(null),
+                status.map(EnsembleStatus::tls)
+                        .filter(FleetReport::usesCertificate)
+                        .map(TlsStatus::notAfter)
+                        .orElse(null),
                 problems.isEmpty() ? notReady.orElse(null) : problems.getFirst().code(),
                 problems);
+    }
+
+    private static boolean usesCertificate(TlsStatus tls) {
+        return !Stream.of(tls.peers(), tls.admin(), tls.clients()).allMatch("Disabled"::equals);
     }
 
     private static Health health(Ensemble ensemble, List<ProblemStatus> problems, Optional<String> notReady) {
@@ -130,7 +138,9 @@ record FleetReport(List<Row> ensembles) {
             Duration span = ahead.abs();
             String text = span.toDays() >= 2
                     ? span.toDays() + "d"
-                    : span.toHours() >= 2 ? span.toHours() + "h" : span.toMinutes() + "m";
+                    : span.toHours() >= 2
+                            ? span.toHours() + "h"
+                            : span.toMinutes() >= 2 ? span.toMinutes() + "m" : span.toSeconds() + "s";
             return ahead.isPositive() ? "in " + text : text + " ago";
         } catch (DateTimeParseException edited) {
             return time;

@@ -77,7 +77,7 @@ public record EnsembleReport(
         boolean oneCluster = Admin.clusterIds(responding).size() <= 1;
         var digests = DigestComparison.of(admin, oneCluster ? responding : List.of());
         MemberStatus leader = leader(responding);
-        var observations = new Observations(responding, leader, admin.platform());
+        var observations = new Observations(reports, leader, admin.platform());
         var rows = new ArrayList<Row>();
         var observed = new ArrayList<Observation>();
         for (MemberReport report : reports) {
@@ -165,7 +165,10 @@ public record EnsembleReport(
         for (Row row : members) {
             MemberStatus status = row.status();
             if (status == null) {
-                table.row(row.id(), row.endpoint(), "unreachable");
+                table.row(
+                        row.id(),
+                        row.endpoint(),
+                        row.endpoint() == null && platform == Platform.HOSTS ? "unknown" : "unreachable");
                 continue;
             }
             @Nullable

@@ -10,8 +10,10 @@ import dev.quorate.cli.connect.MemberReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the reports of one poll into the input of the diagnosis. */
@@ -22,9 +24,22 @@ final class Observations {
     private final Platform platform;
     private final List<MemberStatus.Member> configuration;
     private final List<MemberStatus.Learner> learners;
+    private final boolean leaderResponds;
+    private final boolean hasSilentEndpoint;
 
-    Observations(List<Admin.Member> responding, @Nullable MemberStatus leader, Platform platform) {
+    /** The leaders that the members in sync follow. */
+    private final Set<Integer> leaders;
+
+    Observations(List<MemberReport> reports, @Nullable MemberStatus leader, Platform platform) {
+        List<Admin.Member> responding = Admin.responding(reports);
         this.platform = platform;
+        this.leaderResponds = leader != null;
+        this.hasSilentEndpoint = reports.stream().anyMatch(report -> report.id() == null);
+        this.leaders = responding.stream()
+                .map(Admin.Member::status)
+                .filter(MemberStatus::inSync)
+                .map(MemberStatus::leader)
+                .collect(Collectors.toSet());
         this.configuration = responding.stream()
                 .map(Admin.Member::status)
                 .max(Comparator.comparingLong(MemberStatus::configVersion))
@@ -72,9 +87,22 @@ final class Observations {
                         || (status != null && Boolean.TRUE.equals(status.shuttingDown())),
                 node(report, configured),
                 zone(status),
-                status == null
-                        ? new Observation.Silence(String.valueOf(report.error()), isLearnerInSync(report))
-                        : new Observation.Answer(Vitals.of(status), differsFromLeader, lag));
+                status == null ? silence(report) : new Observation.Answer(Vitals.of(status), differsFromLeader, lag));
+    }
+
+    private Observation.Silence silence(MemberReport report) {
+        String error = String.valueOf(report.error());
+        return wasAsked(report)
+                ? new Observation.Silence(error, isLearnerInSync(report))
+                : new Observation.Silence(error, isLearnerInSync(report) || leaders.contains(report.id()), false);
+    }
+
+    /** Members on one host have different admin ports, which no member knows. Only the leader knows which are down. */
+    private boolean wasAsked(MemberReport report) {
+        return platform != Platform.HOSTS
+                || report.endpoint() != null
+                || hasSilentEndpoint
+                || (leaderResponds && !isLearnerInSync(report));
     }
 
     static @Nullable String zone(@Nullable MemberStatus status) {

@@ -85,6 +85,20 @@ class FleetStatusTest {
     }
 
     @Test
+    void certificateThatNoPortUsesIsLeftOut() throws IOException {
+        String tls = READY + ", tls: {notAfter: '2099-01-01T00:00:00Z', peers: Disabled, admin: Disabled, clients: %s}";
+        var json = status(
+                        List.of(ensemble("a", tls.formatted("Disabled")), ensemble("b", tls.formatted("Optional"))),
+                        "-o",
+                        "json")
+                .exits(ExitCode.OK)
+                .json();
+
+        assertThat(json.at("/ensembles/0/certificateNotAfter").isTextual()).isFalse();
+        assertThat(json.at("/ensembles/1/certificateNotAfter").asText()).startsWith("2099");
+    }
+
+    @Test
     void wrongNamespaceOrEmptyNameIsNoSuccess() throws IOException {
         assertThat(status(List.of(), "-n", "typo").exits(ExitCode.NOT_FOUND).err())
                 .contains("typo has no Ensemble");

@@ -41,6 +41,7 @@ class EnsembleCommandsTest {
             });
             try (load) {
                 checkStatus(ensemble);
+                checkStatusWithOneEndpoint(ensemble);
                 checkTop(cli, session.zooKeeper().getSessionId());
                 JsonNode handOver = cli.ok("handover", "-o", "json").json();
                 assertThat(handOver.get("leader")).isNotEqualTo(handOver.get("previousLeader"));
@@ -66,6 +67,20 @@ class EnsembleCommandsTest {
                 assertThat(lastClient.zooKeeper().exists("/", false)).isNotNull();
             }
             assertThat(draining).succeedsWithin(LIMIT);
+        }
+    }
+
+    private static void checkStatusWithOneEndpoint(InProcessEnsemble ensemble) {
+        int follower = ensemble.follower(0);
+        int leader = ensemble.status(follower).leader();
+        for (int id : List.of(leader, follower)) {
+            Cli.Run status = ensemble.cli()
+                    .start("status", "--endpoints", ensemble.adminAddress(id))
+                    .exits(ExitCode.UNHEALTHY);
+            assertThat(status.out())
+                    .contains("Member " + (id == leader ? follower : leader) + " serves, but its admin port is unknown")
+                    .doesNotContain("does not respond", "unreachable");
+            assertThat(status.err()).contains("--endpoints").doesNotContain("systemctl", "NoSpareVoter");
         }
     }
 

@@ -51,11 +51,17 @@ public final class BackupHealth {
 
     /** @param refusal why {@code spec.backup} is not in effect */
     public void report(Ensemble ensemble, Collection<EnsembleBackup> backups, Optional<String> refusal) {
-        // Backups on request outlive an earlier Ensemble of the same name.
+        // Backups on request outlive an earlier Ensemble of the same name. They count if its cluster lives on.
         Instant created = instant(ensemble.getMetadata().getCreationTimestamp());
+        Optional<String> clusterId = Labels.annotation(ensemble, Labels.FOUNDED);
         List<EnsembleBackup> own = backups.stream()
                 .filter(backup -> backup.getStatus() != null
-                        && !instant(backup.getMetadata().getCreationTimestamp()).isBefore(created))
+                        && (!instant(backup.getMetadata().getCreationTimestamp())
+                                        .isBefore(created)
+                                || clusterId
+                                        .filter(id ->
+                                                id.equals(backup.getStatus().clusterId()))
+                                        .isPresent()))
                 .sorted(Comparator.comparing(backup -> backup.getMetadata().getName()))
                 .toList();
         lastReport = new Report(own, refusal);

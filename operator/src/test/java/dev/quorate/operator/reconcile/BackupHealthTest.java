@@ -7,6 +7,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.List;
@@ -88,6 +89,17 @@ class BackupHealthTest {
     }
 
     @Test
+    void backupOfTheSameClusterCountsAfterTheEnsembleIsRecreated() {
+        ensemble.getMetadata().getAnnotations().put(Labels.FOUNDED, "another");
+        report(backup(0, "Completed", false));
+        assertThat(ensemble.getStatus().backup()).isNull();
+
+        ensemble.getMetadata().getAnnotations().put(Labels.FOUNDED, "first");
+        report(backup(0, "Completed", false));
+        assertThat(ensemble.getStatus().backup()).isEqualTo(new BackupStatus("b0", time(0), null, null, null));
+    }
+
+    @Test
     void scheduleThatIsNotInEffectDegrades() {
         health.report(ensemble, List.of(), Optional.of("It is refused"));
         assertThat(write().reason()).isEqualTo("ScheduleRefused");
@@ -118,7 +130,7 @@ class BackupHealthTest {
                 """
                 metadata: {name: b%1$d, creationTimestamp: '%2$s', labels: {%3$s}}
                 spec: {ensemble: zk}
-                status: {phase: %4$s, takenAt: '%2$s', conditions: [
+                status: {phase: %4$s, clusterId: first, takenAt: '%2$s', conditions: [
                   {type: Ready, status: 'False', reason: R, message: %5$s, lastTransitionTime: '%2$s'}]}
                 """.formatted(hour, time(hour), scheduled ? "quorate.dev/scheduled: 'true'" : "", phase, message),
                 EnsembleBackup.class);
