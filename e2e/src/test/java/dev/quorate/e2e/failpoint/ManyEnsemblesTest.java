@@ -12,6 +12,7 @@ import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
 import dev.quorate.testkit.HttpEndpoint;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -32,10 +34,18 @@ class ManyEnsemblesTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Duration QUIET = Duration.ofMillis(1500);
     private static final int FEW = 20;
-    private static final int MANY = 200;
+    private static final int MANY = Integer.getInteger("quorate.test.fleetSize", 200);
 
     /** Allows for lists and watches, which can restart at any time. */
     private static final int WATCHES = 20;
+
+    /** No watch reports an Ensemble's four Secrets, so they and its policy are read again after this time. */
+    private static final Duration KEPT = Duration.ofMinutes(5);
+
+    private static final int KEPT_OBJECTS = 5;
+
+    /** Far shorter than {@link #KEPT}. */
+    private static final Duration POLICY_RETURNS = Duration.ofMinutes(2);
 
     /** Allows for the extra calls that a lagging cache causes. */
     private static final double TOLERANCE = 2;
@@ -74,7 +84,11 @@ class ManyEnsemblesTest {
                                 metric(operator, "quorate_operator_reconcile_seconds_count") - roundsBefore >= MANY);
                 assertThat(quietCalls(proxy) - many)
                         .as("calls of %d reconciles that have nothing to do", MANY)
-                        .isLessThan(WATCHES);
+                        .isLessThan(WATCHES + KEPT_OBJECTS * olderThan(client, KEPT));
+
+                var policy = client.resources(NetworkPolicy.class).withName("e" + (MANY - 1) + "-default-ingress");
+                assertThat(policy.delete()).hasSize(1);
+                await("the deleted default policy").atMost(POLICY_RETURNS).until(() -> policy.get() != null);
             }
         }
     }
@@ -90,6 +104,15 @@ class ManyEnsemblesTest {
                                 .filter(ManyEnsemblesTest::isSettled)
                                 .count()
                         == to);
+    }
+
+    /** Is zero unless the machine is busy. */
+    private static int olderThan(KubernetesClient client, Duration age) {
+        Instant limit = Instant.now().minus(age);
+        return (int) client.resources(Ensemble.class).list().getItems().stream()
+                .filter(ensemble -> Instant.parse(ensemble.getMetadata().getCreationTimestamp())
+                        .isBefore(limit))
+                .count();
     }
 
     private static boolean isSettled(Ensemble ensemble) {

@@ -26,29 +26,37 @@ record MetadataReader(KubernetesClient client) {
     /** Returns etcd's current revision. A list that selects one name reads one key, however many objects there are. */
     long revision(WatchedCache cache) throws IOException, InterruptedException {
         String namespace = cache.namespace().isEmpty() ? "default" : cache.namespace();
-        JsonNode list = list(path(cache, namespace) + "?limit=1&fieldSelector=metadata.name%3Dquorate-revision");
+        JsonNode list = list(path(cache.kind(), namespace) + "?limit=1&fieldSelector=metadata.name%3Dquorate-revision");
         return Long.parseLong(list.at("/metadata/resourceVersion").asText());
     }
 
     /** Returns the resource version that the cache should have for each key. */
     Map<String, String> expectedVersions(WatchedCache cache) throws IOException, InterruptedException {
-        return versions(cache, cache.namespace(), "limit=" + PAGE_SIZE);
+        return versions(cache.kind(), cache.namespace(), cache.labelSelector());
     }
 
     String expectedVersion(WatchedCache cache, String key) throws IOException, InterruptedException {
         int slash = key.indexOf('/');
         return versions(
-                        cache,
+                        cache.kind(),
                         key.substring(0, slash),
+                        cache.labelSelector(),
                         "limit=1&fieldSelector=" + encode("metadata.name=" + key.substring(slash + 1)))
                 .getOrDefault(key, WatchedCache.ABSENT);
     }
 
-    private Map<String, String> versions(WatchedCache cache, String namespace, String query)
+    /** Returns the resource versions by {@code namespace/name}. An empty namespace or selector selects all. */
+    Map<String, String> versions(Class<? extends HasMetadata> kind, String namespace, String labelSelector)
+            throws IOException, InterruptedException {
+        return versions(kind, namespace, labelSelector, "limit=" + PAGE_SIZE);
+    }
+
+    private Map<String, String> versions(
+            Class<? extends HasMetadata> kind, String namespace, String labelSelector, String query)
             throws IOException, InterruptedException {
         var versions = new HashMap<String, String>();
-        String firstPage = path(cache, namespace) + "?" + query
-                + (cache.labelSelector().isEmpty() ? "" : "&labelSelector=" + encode(cache.labelSelector()));
+        String firstPage = path(kind, namespace) + "?" + query
+                + (labelSelector.isEmpty() ? "" : "&labelSelector=" + encode(labelSelector));
         String next = "";
         do {
             JsonNode page = list(next.isEmpty() ? firstPage : firstPage + "&continue=" + encode(next));
@@ -62,10 +70,10 @@ record MetadataReader(KubernetesClient client) {
         return versions;
     }
 
-    private static String path(WatchedCache cache, String namespace) {
-        String version = HasMetadata.getApiVersion(cache.kind());
+    private static String path(Class<? extends HasMetadata> kind, String namespace) {
+        String version = HasMetadata.getApiVersion(kind);
         return (version.contains("/") ? "apis/" : "api/") + version
-                + (namespace.isEmpty() ? "" : "/namespaces/" + namespace) + "/" + HasMetadata.getPlural(cache.kind());
+                + (namespace.isEmpty() ? "" : "/namespaces/" + namespace) + "/" + HasMetadata.getPlural(kind);
     }
 
     private static String encode(String text) {

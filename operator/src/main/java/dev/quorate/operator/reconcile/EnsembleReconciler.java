@@ -122,7 +122,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             WatchedNamespaces namespaces) {
         this.namespaces = namespaces;
         this.fleet = fleet;
-        this.states = new EnsembleStates(client, admin, EnsembleReconciler::monotonicMs);
+        this.states = new EnsembleStates(client, admin, !namespaces.areListed(), EnsembleReconciler::monotonicMs);
         this.levelBackups = new LevelBackups(client, states::areBackupsAvailable);
         this.access = access;
         this.serverImage = serverImage;

@@ -2,6 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.AdminClients;
+import dev.quorate.operator.cache.PolicyVersions;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 public final class EnsembleStates {
     private final KubernetesClient client;
     private final AdminClients admin;
+    private final PolicyVersions policies;
     private final LongSupplier clockMs;
     private final Map<String, EnsembleState> byUid = new ConcurrentHashMap<>();
     /** The Ensemble that was last reconciled under each name. Other reconcilers may see an older or a newer one. */
@@ -27,7 +29,8 @@ public final class EnsembleStates {
     private final List<Consumer<ResourceNames>> sharedListeners = new CopyOnWriteArrayList<>();
     private volatile boolean backupsAvailable = true;
 
-    EnsembleStates(KubernetesClient client, AdminClients admin, LongSupplier clockMs) {
+    EnsembleStates(KubernetesClient client, AdminClients admin, boolean allNamespaces, LongSupplier clockMs) {
+        this.policies = new PolicyVersions(client, allNamespaces, clockMs);
         this.client = client;
         this.admin = admin;
         this.clockMs = clockMs;
@@ -47,7 +50,7 @@ public final class EnsembleStates {
                 new MemberStateTimers(),
                 new StepBackoff(),
                 new SecretCache(this::readSecret, clockMs),
-                new OptionalObjectReader(client, clockMs),
+                new OptionalObjectReader(client, policies, clockMs),
                 new EnsembleMetrics.Series(),
                 admin.register(),
                 new RivalOperator(),

@@ -2,6 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.PolicyChecks;
+import dev.quorate.operator.cache.PolicyVersions;
 import dev.quorate.operator.desired.config.MemberAuth;
 import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -36,12 +37,17 @@ import org.jspecify.annotations.Nullable;
  * list Secrets. It also adds the Namespace, which it reads once.
  *
  * <p>Only the operator writes the objects of the {@link Defaults}. While all Pods are Ready and it takes no step, it reads
- * them again only every five minutes, so that an idle ensemble costs the API server nothing.
+ * them again only every five minutes, or when {@link PolicyVersions} shows that the policy has changed. Running members do
+ * not need the Secrets, but are exposed without the policy.
  */
 final class OptionalObjectReader {
     private static final long KEEP_MS = 300_000;
 
+    /** While a Pod is missing or not Ready, reconciliations follow each other within milliseconds. */
+    private static final long BUSY_KEEP_MS = 2_000;
+
     private final KubernetesClient client;
+    private final PolicyVersions policies;
     private final LongSupplier clockMs;
 
     /** The generation of the spec for which {@link #absent} and {@link #kept} hold. */
@@ -58,7 +64,8 @@ final class OptionalObjectReader {
     /** It cannot change while the Ensemble exists. */
     private @Nullable Namespace namespace;
 
-    OptionalObjectReader(KubernetesClient client, LongSupplier clockMs) {
+    OptionalObjectReader(KubernetesClient client, PolicyVersions policies, LongSupplier clockMs) {
+        this.policies = policies;
         this.client = client;
         this.clockMs = clockMs;
     }
@@ -96,10 +103,16 @@ final class OptionalObjectReader {
         long nowMs = clockMs.getAsLong();
         boolean settled = observed.pods().size() >= observed.memberPvcs().size()
                 && observed.pods().values().stream().allMatch(ObservedPod::ready);
-        if (!settled || kept.isEmpty() || nowMs - keptSinceMs >= KEEP_MS) {
+        if (kept.isEmpty() || nowMs - keptSinceMs >= (settled ? KEEP_MS : BUSY_KEEP_MS) || isPolicyOutdated()) {
             kept.clear();
             keptSinceMs = nowMs;
         }
+    }
+
+    private boolean isPolicyOutdated() {
+        return kept.values().stream()
+                .anyMatch(object ->
+                        object instanceof NetworkPolicy && policies.isOutdated(object.getMetadata(), keptSinceMs));
     }
 
     private ObservedState withNamespace(ObservedState observed) {
@@ -164,6 +177,7 @@ final class OptionalObjectReader {
                 .withName(name)
                 .get();
         if (keep && live != null && observed.owner().controls(live.getMetadata())) {
+            live.getMetadata().setManagedFields(new ArrayList<>()); // They are larger than the rest.
             kept.put(name, live);
         } else {
             kept.remove(name);
@@ -178,7 +192,12 @@ final class OptionalObjectReader {
 
     /** Forgets what the step may have changed. */
     void invalidateAfter(Step step) {
-        if (step instanceof Step.Action) {
+        boolean onlyPodsOrPvcs = step instanceof Step.Bootstrap
+                || step instanceof Step.StartMembers
+                || step instanceof Step.RecordNodes
+                || step instanceof Step.RecordInputs
+                || step instanceof Step.LabelPods;
+        if (step instanceof Step.Action && !onlyPodsOrPvcs) {
             kept.clear();
         }
         if (step instanceof Step.Adopt || step instanceof Step.ApplyObjects) {

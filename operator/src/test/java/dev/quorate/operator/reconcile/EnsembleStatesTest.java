@@ -27,7 +27,7 @@ class EnsembleStatesTest {
             new KubernetesClientBuilder().withConfig(Config.empty()).build();
 
     private final AdminClients admin = new AdminClients();
-    private final EnsembleStates states = new EnsembleStates(client, admin, () -> 0);
+    private final EnsembleStates states = new EnsembleStates(client, admin, false, () -> 0);
 
     @AfterEach
     void close() {
