@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +70,13 @@ public final class AdminClient implements AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(statusTimeout)
                 .executor(executor);
-        this.http = (tls == null ? builder : builder.sslContext(tls)).build();
+        if (tls == null) {
+            // Without parameters, the client would ask the context for its defaults. Empty ones keep those.
+            builder.sslContext(LazyDefaultTls.context()).sslParameters(new SSLParameters());
+        } else {
+            builder.sslContext(tls);
+        }
+        this.http = builder.build();
     }
 
     /**

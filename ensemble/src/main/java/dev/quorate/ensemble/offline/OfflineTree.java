@@ -7,7 +7,6 @@ import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.SizeTally;
 import dev.quorate.ensemble.tree.SnapshotLoader;
 import dev.quorate.ensemble.tree.TreeTally;
-import dev.quorate.ensemble.tree.ZnodeView;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ConfigText;
 import dev.quorate.ensemble.tree.model.Migration;
@@ -143,16 +142,12 @@ public final class OfflineTree {
      * second tree.
      */
     public void verify(InputStream content, String name) throws IOException, DataConflictException {
-        ZnodeView znodes = state.znodes();
         SnapshotRecord.Header header = header();
         var tally = new TreeTally(FeatureLevels.SUPPORTED);
+        var znodes = state.znodes().comparingInto(tally);
         SnapshotSink comparison = record -> {
             if (record instanceof SnapshotRecord.Znode znode) {
-                String path = znodes.pathOf(znode);
-                if (path == null) {
-                    throw new IllegalArgumentException("Znode " + znode.id() + " differs from the tree's");
-                }
-                tally.addZnode(path, znode);
+                znodes.accept(znode);
             } else if (record instanceof SnapshotRecord.Header && !record.equals(header)) {
                 throw new IllegalArgumentException("The header of the snapshot differs from the tree's");
             } else {

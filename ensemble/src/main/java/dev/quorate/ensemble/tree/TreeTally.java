@@ -5,6 +5,7 @@ import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /**
  * Computes the digests and the size of the tree that a {@link SnapshotLoader} would build from the same records, without
@@ -44,6 +45,12 @@ public final class TreeTally {
     }
 
     public void addZnode(String path, SnapshotRecord.Znode znode) {
+        byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
+        addZnode(Hash.path(bytes, bytes.length), path.equals(ZnodePaths.CONFIG), () -> path, znode);
+    }
+
+    /** @param path is called only for an ephemeral znode */
+    void addZnode(long pathHash, boolean isConfig, Supplier<String> path, SnapshotRecord.Znode znode) {
         SnapshotLoader.require(!ended, "a record follows the end record");
         SnapshotLoader.require(
                 rest.state().hasLevel(znode.requiredLevel()),
@@ -52,17 +59,15 @@ public final class TreeTally {
         ZnodeState state = znode.state();
         boolean open = state.acl().equals(Acl.OPEN);
         byte[] node = Znode.load(znode.name(), state, open ? AclTable.OPEN : OTHER_ACL);
-        byte[] pathBytes = path.getBytes(StandardCharsets.UTF_8);
-        long pathHash = Hash.path(pathBytes, pathBytes.length);
         long hash = Znode.hash(node, pathHash, open ? OPEN_ACL_HASH : AclTable.hashOf(state.acl()))
                 + Znode.childrenHash(node, pathHash);
         znodeHashes += hash;
-        if (path.equals(ZnodePaths.CONFIG)) {
+        if (isConfig) {
             configHash = hash;
         }
         znodeCount++;
         size.add(znode);
-        ephemeralBytes += state.ephemeralOwner() == 0 ? 0 : HeapEstimate.ephemeral(path);
+        ephemeralBytes += state.ephemeralOwner() == 0 ? 0 : HeapEstimate.ephemeral(path.get());
     }
 
     public boolean hasEnded() {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +41,20 @@ public final class ZnodeView {
                 .iterator();
     }
 
-    /** Returns the path of a znode if the tree has it under the same id, with equal attributes; otherwise null. */
-    public @Nullable String pathOf(SnapshotRecord.Znode znode) {
-        int id = znode.id();
-        return id >= 0 && znodes.exists(id) && get(id).equals(znode) ? znodes.path(id) : null;
+    /**
+     * Returns a consumer that adds znodes to a tally, under their paths in this tree, which must not change meanwhile. It
+     * throws {@link IllegalArgumentException} unless the tree has the znode under the same id, with equal attributes.
+     */
+    public Consumer<SnapshotRecord.Znode> comparingInto(TreeTally tally) {
+        var pathHashes = new PathHashes(znodes);
+        int config = znodes.find(ZnodePaths.CONFIG);
+        return znode -> {
+            int id = znode.id();
+            if (id < 0 || !znodes.exists(id) || !get(id).equals(znode)) {
+                throw new IllegalArgumentException("Znode " + id + " differs from the tree's");
+            }
+            tally.addZnode(pathHashes.of(id), id == config, () -> znodes.path(id), znode);
+        };
     }
 
     private SnapshotRecord.Znode get(int id) {

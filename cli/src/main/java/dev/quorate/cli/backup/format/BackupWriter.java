@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.Deflater;
@@ -21,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class BackupWriter {
     private static final int MAX_PENDING_BLOCKS =
             2 * Math.min(8, Runtime.getRuntime().availableProcessors());
+
+    private static final int PIECE_BYTES = 256;
+
+    /** A prime, so that the pieces do not hit the same part of equally large znodes. */
+    private static final int PIECE_DISTANCE_BYTES = 16_381;
+
+    private static final int RUN_BYTES = 40 << 10;
 
     private BackupWriter() {}
 
@@ -58,8 +66,33 @@ public final class BackupWriter {
     }
 
     private static byte[] compress(byte[] block) {
-        var compressed = new ByteArrayOutputStream(block.length / 2);
-        try (var gzip = new FastGzip(compressed)) {
+        return gzip(block, isCompressible(block) ? Deflater.BEST_SPEED : Deflater.NO_COMPRESSION);
+    }
+
+    /**
+     * Deflate is slowest on data that is already compressed or encrypted. Pieces from all over the block reveal its
+     * compressible parts, and a run that is longer than deflate's window reveals repeated values.
+     */
+    private static boolean isCompressible(byte[] block) {
+        if (block.length < 4 * RUN_BYTES) {
+            return true;
+        }
+        var pieces = new ByteArrayOutputStream();
+        for (int at = 0; at + PIECE_BYTES <= block.length; at += PIECE_DISTANCE_BYTES) {
+            pieces.write(block, at, PIECE_BYTES);
+        }
+        return shrinks(pieces.toByteArray()) || shrinks(Arrays.copyOf(block, RUN_BYTES));
+    }
+
+    /** Returns whether compression saves at least 2%. */
+    private static boolean shrinks(byte[] sample) {
+        return gzip(sample, Deflater.BEST_SPEED).length <= sample.length - sample.length / 50;
+    }
+
+    private static byte[] gzip(byte[] block, int level) {
+        // With room for the headers of stored data, the buffer does not grow.
+        var compressed = new ByteArrayOutputStream(block.length + block.length / 1000 + 64);
+        try (var gzip = new Gzip(compressed, level)) {
             gzip.write(block);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -67,10 +100,10 @@ public final class BackupWriter {
         return compressed.toByteArray();
     }
 
-    private static final class FastGzip extends GZIPOutputStream {
-        FastGzip(OutputStream target) throws IOException {
+    private static final class Gzip extends GZIPOutputStream {
+        Gzip(OutputStream target, int level) throws IOException {
             super(target, 64 << 10);
-            def.setLevel(Deflater.BEST_SPEED);
+            def.setLevel(level);
         }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
@@ -40,6 +41,7 @@ public final class HistoryCodec {
     /** Above the largest transaction plus the entries that may precede it in a frame. */
     private static final int MAX_FRAME_BYTES = 128 << 20;
 
+    private static final int USUAL_FRAME_BYTES = 4 << 20;
     private static final int MAX_ERROR_BYTES = 1000;
 
     private HistoryCodec() {}
@@ -128,9 +130,12 @@ public final class HistoryCodec {
             if (length < 2 || length > MAX_FRAME_BYTES) {
                 throw new IOException("The response is not a member's history");
             }
-            byte[] frame = in.readNBytes(length); // allocates only for the bytes that arrive
-            if (frame.length < length) {
-                throw new EOFException();
+            byte[] frame = new byte[Math.min(length, USUAL_FRAME_BYTES)];
+            in.readFully(frame);
+            while (frame.length < length) { // a large frame grows only with the bytes that arrive
+                int arrived = frame.length;
+                frame = Arrays.copyOf(frame, Math.min(length, 2 * arrived));
+                in.readFully(frame, arrived, frame.length - arrived);
             }
             if (checksum(frame, 0) != crc) {
                 throw new IOException("The response was damaged in transit");
