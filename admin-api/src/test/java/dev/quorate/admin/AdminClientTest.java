@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.StubHttpServer;
+import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +60,38 @@ class AdminClientTest {
         respond(200, AdminJsonTest.RELEASED_STATUS);
         assertThat(client.status(member).join().isServing()).isTrue();
         assertThat(requests).containsExactly("GET /v1/status null ");
+    }
+
+    @Test
+    void httpsWithoutAContextUsesTheJdksDefaultAndChecksTheHost() throws Exception {
+        var ca = new TestCa("ca");
+        SSLContext original = SSLContext.getDefault();
+        SSLContext.setDefault(ca.anonymousContext()); // after the client was created
+        try {
+            assertThat(statusOverHttps(ca.issue("CN=member", member.getHost())).isServing())
+                    .isTrue();
+            for (var wrong : List.of(
+                    ca.issue("CN=member", "other.test"), new TestCa("other").issue("CN=member", member.getHost()))) {
+                assertThatThrownBy(() -> statusOverHttps(wrong)).hasCauseInstanceOf(SSLHandshakeException.class);
+            }
+        } finally {
+            SSLContext.setDefault(original);
+        }
+    }
+
+    private MemberStatus statusOverHttps(Credential presented) throws IOException {
+        var secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(presented.context()));
+        secure.createContext(
+                "/", exchange -> StubHttpServer.respond(exchange, 200, AdminJsonTest.RELEASED_STATUS.getBytes(UTF_8)));
+        secure.start();
+        try {
+            return client.status(AdminClient.httpsAddress(
+                            member.getHost(), secure.getAddress().getPort()))
+                    .join();
+        } finally {
+            secure.stop(0);
+        }
     }
 
     @Test

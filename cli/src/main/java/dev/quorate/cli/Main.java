@@ -34,7 +34,8 @@ public final class Main {
         System.setProperty("zookeeper.jute.maxbuffer.extrasize", Integer.toString(Transactions.MAX_RECORD_BYTES));
         // picocli looks up these converters for each command. No option uses them.
         System.setProperty("picocli.converters.excludes", "java[.]sql[.].*");
-        // Each buffer of a response passes between threads, and a backup receives the whole tree. The default is 16 KiB.
+        // Each buffer of a response passes between threads, and a backup receives the whole tree. The default is 16
+        // KiB.
         System.getProperties().putIfAbsent("jdk.httpclient.bufsize", "131072");
         if (List.of(args).contains(RootCommand.VERBOSE)) {
             Logging.configure(Logging.Level.INFO, Logging.Format.TEXT);

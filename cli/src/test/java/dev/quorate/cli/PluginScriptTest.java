@@ -96,6 +96,16 @@ class PluginScriptTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"status, true", "report, true", "backup, false", "import, false", "delete, false"})
+    void onlyShortCommandsDoWithoutTheOptimizingCompiler(String command, boolean isShort) throws Exception {
+        var tool = new ProcessBuilder(root.resolve("bin/quorate").toString(), command);
+        tool.environment().keySet().retainAll(List.of("PATH"));
+        tool.environment().put("JAVA_HOME", root.resolve("jdk").toString());
+
+        assertThat(Programs.assertExit(0, tool).contains("TieredStopAtLevel=1")).isEqualTo(isShort);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "quorate, QUORATE_CLI_JVM_FLAGS",
         "quorate, JAVA_TOOL_OPTIONS",

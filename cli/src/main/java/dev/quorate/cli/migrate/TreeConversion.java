@@ -21,7 +21,7 @@ public final class TreeConversion {
     /** @param source must have finished its replay */
     static ZooKeeperTreeWriter.Summary convert(ZooKeeperState source, long lastZxid, OutputStream target) {
         var lastTimeMs = new LongAccumulator(Math::max, 0);
-        source.forEach(
+        source.forEachUnsorted(
                 (path, node) -> lastTimeMs.accumulate(path.equals(ZooKeeperState.CONFIG) ? 0 : node.stat.getMtime()));
         var writer = new ZooKeeperTreeWriter(lastZxid, lastTimeMs.get(), source.sessions(), target);
         try {

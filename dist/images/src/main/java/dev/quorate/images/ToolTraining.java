@@ -11,7 +11,7 @@ import java.util.List;
 record ToolTraining(Program server, Program tool) {
     static final String MAIN_CLASS = "dev.quorate.cli.Training";
 
-    /** Each begins with its exit code. */
+    /** Each begins with its exit code. WORK stands for an empty directory. */
     private static final List<String> TOOL_COMMANDS = List.of(
             "0 quorate create /training value",
             "0 quorate set /training other",
@@ -25,6 +25,9 @@ record ToolTraining(Program server, Program tool) {
             "0 quorate status",
             "0 quorate status -o json",
             "0 quorate members",
+            "0 quorate report WORK/report.zip",
+            "0 quorate backup WORK/backup.qbk",
+            "0 quorate inspect WORK/backup.qbk",
             "0 quorate --help");
 
     private static final List<String> PLUGIN_COMMANDS =
@@ -49,10 +52,13 @@ record ToolTraining(Program server, Program tool) {
                 var kubernetes = new TrainingApiServer(work, ports.getFirst())) {
             member.start(server.with("-Xmx256m", "-XX:TieredStopAtLevel=1"));
             member.awaitServing();
-            var command = recorded.command(
-                    commands.stream().map(line -> line.replace(' ', '\n')).toArray(String[]::new));
+            var command = recorded.command(commands.stream()
+                    .map(line -> line.replace(' ', '\n')
+                            .replace("WORK", work.toAbsolutePath().toString()))
+                    .toArray(String[]::new));
             command.environment().put("QUORATE_SERVER", member.clientAddress());
             command.environment().put("QUORATE_ENDPOINTS", member.adminAddress());
+            command.environment().put("QUORATE_TOKEN", TrainingMember.TOKEN);
             command.environment().put("KUBECONFIG", kubernetes.kubeconfig().toString());
             new TrainingProcess(command, work.resolve("log")).awaitSuccess();
         }

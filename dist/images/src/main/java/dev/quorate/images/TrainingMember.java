@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A member on the loopback address, for a training run. */
 final class TrainingMember implements AutoCloseable {
-    private static final String TOKEN = "training";
+    static final String TOKEN = "training";
     private static final String HOST = "127.0.0.1";
     private static final int PROBE_TIMEOUT_MS = 2_000;
 

@@ -69,8 +69,10 @@ public final class ZooKeeperTreeWriter {
 
     /** Adds the next znode of a depth-first walk that starts at the root. */
     public void add(String path, ZnodeState state) {
-        int depth =
-                path.equals("/") ? 0 : (int) path.chars().filter(c -> c == '/').count();
+        int depth = 0;
+        for (int at = path.equals("/") ? -1 : path.indexOf('/'); at >= 0; at = path.indexOf('/', at + 1)) {
+            depth++;
+        }
         ancestors.subList(depth, ancestors.size()).clear();
         Bytes name = Bytes.utf8(path.substring(path.lastIndexOf('/') + 1));
         var znode = new SnapshotRecord.Znode(znodeCount, depth == 0 ? NO_PARENT : ancestors.getLast(), name, state);

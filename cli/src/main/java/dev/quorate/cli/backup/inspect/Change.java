@@ -53,15 +53,19 @@ public record Change(
                 .map(AuthIdentity::id)
                 .findFirst()
                 .orElse("");
+        String zxid = Units.hex(logged.zxid());
+        String before = Units.hex(logged.previousZxid());
+        String time = TIME.format(Instant.ofEpochMilli(logged.timeMs()));
+        String session = Units.hex(sessionId);
         var changes = new ArrayList<Change>();
         for (int i = 0; i < commands.size(); i++) {
             Outcome own =
                     outcome instanceof Outcome.MultiDone done ? done.results().get(i) : outcome;
             changes.add(new Change(
-                    Units.hex(logged.zxid()),
-                    Units.hex(logged.previousZxid()),
-                    TIME.format(Instant.ofEpochMilli(logged.timeMs())),
-                    Units.hex(sessionId),
+                    zxid,
+                    before,
+                    time,
+                    session,
                     client,
                     operation(commands.get(i)),
                     own instanceof Outcome.Created created ? created.path() : path(commands.get(i)),

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints the transactions that match a filter, as they are replayed. Each operation is a line, except in bursts of deletes. */
 public final class LogPrinter implements HistoryReplay.Listener {
-    private static final String COLUMNS = "%-18s  %-24s  %-18s  %-15s  %-16s  %-11s  %s";
+    /** Of all columns but the last. */
+    private static final int[] WIDTHS = {18, 24, 18, 15, 16, 11};
 
     private final Terminal terminal;
     private final boolean json;
@@ -82,22 +83,30 @@ public final class LogPrinter implements HistoryReplay.Listener {
         if (first == null) {
             first = change;
             if (!json) {
-                terminal.println(COLUMNS.formatted("ZXID", "TIME", "SESSION", "CLIENT", "OPERATION", "RESULT", "PATH"));
+                terminal.println(row("ZXID", "TIME", "SESSION", "CLIENT", "OPERATION", "RESULT", "PATH"));
             }
         }
         if (json) {
             terminal.printJson(change);
         } else {
-            terminal.println(COLUMNS.formatted(
-                            change.zxid(),
-                            change.time(),
-                            change.session(),
-                            change.client().isEmpty() ? "-" : change.client(),
-                            change.operation(),
-                            Objects.requireNonNullElse(change.result(), "-"),
-                            change.path())
-                    .stripTrailing());
+            terminal.println(row(
+                    change.zxid(),
+                    change.time(),
+                    change.session(),
+                    change.client().isEmpty() ? "-" : change.client(),
+                    change.operation(),
+                    Objects.requireNonNullElse(change.result(), "-"),
+                    change.path()));
         }
+    }
+
+    /** A format string would be parsed again for each of a log's many lines. */
+    private static String row(String... cells) {
+        var row = new StringBuilder(160);
+        for (int i = 0; i < WIDTHS.length; i++) {
+            row.append(cells[i]).repeat(' ', Math.max(0, WIDTHS[i] - cells[i].length()) + 2);
+        }
+        return row.append(cells[WIDTHS.length]).toString().stripTrailing();
     }
 
     /**

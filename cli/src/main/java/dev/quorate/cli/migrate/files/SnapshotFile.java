@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.zip.Adler32;
 import java.util.zip.CheckedInputStream;
 import org.apache.jute.BinaryInputArchive;
@@ -92,7 +91,7 @@ record SnapshotFile(
             archive.readLong("lastZxid");
             checkSeal(in, archive);
         }
-        return new SnapshotFile(state, highestZxid(state), digest);
+        return new SnapshotFile(state, state.highestLoadedZxid(), digest);
     }
 
     private static InputStream decompress(Path file) throws IOException {
@@ -106,15 +105,5 @@ record SnapshotFile(
         if (archive.readLong("checksum") != computed || !"/".equals(archive.readString("end"))) {
             throw new IOException("wrong checksum");
         }
-    }
-
-    private static long highestZxid(ZooKeeperState state) {
-        var highest = new LongAccumulator(Math::max, 0);
-        state.forEach((path, node) -> {
-            if (!path.equals(ZooKeeperState.CONFIG)) {
-                highest.accumulate(Math.max(node.stat.getMzxid(), node.stat.getPzxid()));
-            }
-        });
-        return highest.get();
     }
 }

@@ -47,13 +47,19 @@ public final class ZooKeeperState {
     private final Map<Long, Integer> sessions = new TreeMap<>();
     private final Map<List<ACL>, List<Acl>> convertedAcls = new HashMap<>();
     private boolean repaired;
+    private long highestLoadedZxid;
 
     /** Reads the sessions and znodes of a fuzzy snapshot, from a file or from a leader. */
     public static ZooKeeperState read(InputArchive archive) throws IOException {
         var state = new ZooKeeperState();
         SerializeUtils.deserializeSnapshot(state.tree, archive, state.sessions);
-        state.markUnknownAcls();
+        state.prepareReplay();
         return state;
+    }
+
+    /** Returns the newest transaction that has left a trace in the snapshot's znodes. */
+    long highestLoadedZxid() {
+        return highestLoadedZxid;
     }
 
     public DataTree tree() {
@@ -83,6 +89,15 @@ public final class ZooKeeperState {
 
     /** Visits an existing znode and its descendants. */
     public void forEach(String top, BiConsumer<String, DataNode> visitor) {
+        walk(top, true, visitor);
+    }
+
+    /** Visits all znodes, parents first, without the cost of sorting siblings. */
+    public void forEachUnsorted(BiConsumer<String, DataNode> visitor) {
+        walk("/", false, visitor);
+    }
+
+    private void walk(String top, boolean sorted, BiConsumer<String, DataNode> visitor) {
         var pending = new ArrayDeque<>(List.of(top));
         while (!pending.isEmpty()) {
             String path = pending.pop();
@@ -91,8 +106,14 @@ public final class ZooKeeperState {
                 throw invalid("at " + path);
             }
             visitor.accept(path, node);
-            String prefix = path.equals("/") ? path : path + "/";
-            node.getChildren().stream().sorted(Comparator.reverseOrder()).forEach(name -> pending.push(prefix + name));
+            if (!node.getChildren().isEmpty()) {
+                String prefix = path.equals("/") ? path : path + "/";
+                var names = new ArrayList<>(node.getChildren());
+                if (sorted) {
+                    names.sort(Comparator.reverseOrder());
+                }
+                names.forEach(name -> pending.push(prefix + name));
+            }
         }
     }
 
@@ -100,9 +121,12 @@ public final class ZooKeeperState {
      * Prepares a fuzzy snapshot for the replay. Its ACL table was written before its znodes, so it may lack ACLs that
      * the log will set. ZooKeeper's code would fail on such a znode, or reuse its key for another ACL.
      */
-    private void markUnknownAcls() {
+    private void prepareReplay() {
         var paths = new ArrayList<String>();
-        forEach((path, node) -> {
+        forEachUnsorted((path, node) -> {
+            if (!path.equals(CONFIG)) {
+                highestLoadedZxid = Math.max(highestLoadedZxid, Math.max(node.stat.getMzxid(), node.stat.getPzxid()));
+            }
             try {
                 tree.getACL(node);
             } catch (RuntimeException missing) {
@@ -183,7 +207,7 @@ public final class ZooKeeperState {
 
     private int deleteOrphans(long lastZxid) {
         var orphans = new ArrayList<String>();
-        forEach((path, node) -> {
+        forEachUnsorted((path, node) -> {
             if (tree.getACL(node).equals(UNKNOWN_ACL)) {
                 throw ServerFiles.damaged("The ACL of " + path + " is neither in the snapshot nor in the log");
             }

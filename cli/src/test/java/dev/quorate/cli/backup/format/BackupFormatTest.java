@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.cli.terminal.CliException;
@@ -28,10 +29,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,10 +43,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that released backups stay readable, and that damaged or newer ones are refused. */
 class BackupFormatTest {
     private static OfflineTree tree() throws Exception {
+        return tree(List.of(create("/app", Bytes.utf8("data"))));
+    }
+
+    private static Command create(String path, Bytes data) {
+        return new Command.Create(path, data, Acl.OPEN, CreateMode.PERSISTENT);
+    }
+
+    private static OfflineTree tree(List<Command> writes) throws Exception {
         var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
-        var commands = List.of(
-                new Command.Bootstrap(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 7, true, ""))),
-                new Command.Create("/app", Bytes.utf8("data"), Acl.OPEN, CreateMode.PERSISTENT));
+        var commands = new ArrayList<>(writes);
+        commands.addFirst(
+                new Command.Bootstrap(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 7, true, ""))));
         for (Command command : commands) {
             long zxid = Math.max(tree.lastZxid(), 1L << 32) + 1;
             tree.apply(zxid, 1000, new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE, command));
@@ -87,6 +99,54 @@ class BackupFormatTest {
             }
             assertRefused(Arrays.copyOf(file, file.length + 1), key, ExitCode.DAMAGED, "other data follows");
         }
+    }
+
+    /** Returns the size of the verified backup of these values. */
+    private static int backupBytes(List<Bytes> values) throws Exception {
+        OfflineTree tree = tree(IntStream.range(0, values.size())
+                .mapToObj(i -> create("/n" + i, values.get(i)))
+                .toList());
+        var file = new ByteArrayOutputStream();
+        BackupWriter.write(tree, null, Instant.EPOCH, file, () -> {});
+        assertThat(read(file.toByteArray(), null).znodeCount()).isGreaterThan(values.size());
+        return file.size();
+    }
+
+    private static Bytes random(int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        return new Bytes(bytes);
+    }
+
+    @Test
+    void onlyBlocksThatCannotShrinkAreStoredUncompressed() throws Exception {
+        Bytes zeros = new Bytes(new byte[4000]);
+        // These zeros are less than 1% of the block, and any compression would drop them.
+        assertThat(backupBytes(List.of(random(300_000), zeros, random(600_000))))
+                .isBetween(904_000, 906_000);
+        assertThat(backupBytes(List.of(random(300_000), new Bytes(new byte[600_000]))))
+                .isLessThan(310_000);
+        assertThat(backupBytes(Collections.nCopies(100, random(9000)))).isLessThan(200_000);
+    }
+
+    @Test
+    void verificationAcceptsManyDeepPathsWhoseChildrenPrecedeTheirParents() throws Exception {
+        var writes = new ArrayList<Command>();
+        IntStream.range(0, 20_000).forEach(i -> writes.add(create("/old" + i, Bytes.EMPTY)));
+        // The ids that are freed last are reused first.
+        IntStream.range(0, 10_000).forEach(i -> writes.add(new Command.Delete("/old" + i, -1)));
+        String path = "";
+        for (int i = 0; i < 20_000; i++) {
+            path = (i % 50 == 0 ? "" : path) + "/ä" + i;
+            writes.add(create(path, Bytes.EMPTY));
+        }
+        OfflineTree tree = tree(writes);
+        var content = new ByteArrayOutputStream();
+        tree.write(record -> record, content::write);
+
+        assertThat(tree.znodeCount()).isGreaterThan(30_000);
+        assertThatCode(() -> tree.verify(new ByteArrayInputStream(content.toByteArray()), "file"))
+                .doesNotThrowAnyException();
     }
 
     private static void verify(UnaryOperator<SnapshotRecord> edit) throws Exception {
