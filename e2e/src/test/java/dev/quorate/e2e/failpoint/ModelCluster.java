@@ -3,7 +3,6 @@ package dev.quorate.e2e.failpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
@@ -27,7 +26,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -148,10 +146,7 @@ final class ModelCluster implements AutoCloseable {
 
     /** True if nothing is left to do now. The model members support a feature level that is raised later. */
     static boolean isSettled(EnsembleStatus status) {
-        return status.conditions().stream()
-                .anyMatch(condition -> condition.type().equals("Progressing")
-                        && condition.status() == Condition.Status.False
-                        && Set.of("Settled", "LevelSettling").contains(condition.reason()));
+        return ModelFleet.isSettled(status);
     }
 
     /** Runs an undisturbed operator until the work is done. */

@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
 public final class Benchmark implements Callable<Integer> {
     static final String DESCRIPTION =
             "Runs the same workloads against Quorate, Apache ZooKeeper and etcd, and prints a table."
-                    + " With --compare, it checks whether a build of Quorate is slower than others.";
+                    + " With --compare, it checks whether a build of Quorate is slower than others."
+                    + " With --features, it times each feature instead: see --features --help.";
 
     private static final int CONFIRMED_LOSS = 3;
     private static final int MAX_ZNODES = 100_000_000;

@@ -16,7 +16,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the machine and the parameters of a run, for the lines below the table. */
-final class Machine {
+public final class Machine {
     private static final Path CPU_INFO = Path.of("/proc/cpuinfo");
     private static final Path CONGESTION_CONTROL = Path.of("/proc/sys/net/ipv4/tcp_congestion_control");
 
@@ -25,11 +25,21 @@ final class Machine {
     /** @param schedule how often and how long each row was measured */
     static String describe(String schedule, Plan plan, String heap, List<String> jvmFlags, Path data)
             throws IOException {
+        return describeHardware(data)
+                + "%s, %d s of warm-up for each ensemble and %d s for each workload, heap %s except with the big tree%s.\n"
+                        .formatted(
+                                schedule,
+                                plan.ensembleWarmUp().toSeconds(),
+                                plan.warmUp().toSeconds(),
+                                heap,
+                                jvmFlags.isEmpty() ? "" : ", " + String.join(" ", jvmFlags));
+    }
+
+    /** Returns a line with the date and the machine. */
+    public static String describeHardware(Path data) throws IOException {
         var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        return """
-                Measured on %s: %d × %s, %d GiB memory, %s %s, data on %s, TCP with %s, Java %s.
-                %s, %d s of warm-up for each ensemble and %d s for each workload, heap %s except with the big tree%s.
-                """.formatted(
+        return "Measured on %s: %d × %s, %d GiB memory, %s %s, data on %s, TCP with %s, Java %s.\n"
+                .formatted(
                         LocalDate.now(ZoneOffset.UTC),
                         system.getAvailableProcessors(),
                         cpuModel(),
@@ -38,12 +48,7 @@ final class Machine {
                         system.getVersion(),
                         Files.getFileStore(data).type().toUpperCase(Locale.ROOT),
                         congestionControl(),
-                        Runtime.version(),
-                        schedule,
-                        plan.ensembleWarmUp().toSeconds(),
-                        plan.warmUp().toSeconds(),
-                        heap,
-                        jvmFlags.isEmpty() ? "" : ", " + String.join(" ", jvmFlags));
+                        Runtime.version());
     }
 
     /** Returns a line with the limits of the rows in Pods, or nothing if there are none. */

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /** Collects the samples of each row and {@link Side}, and computes their medians and the ratios between sides. */
-final class Results {
+public final class Results {
     private record Cell(Row row, Side side) {}
 
     private final List<Row> rows;
@@ -71,7 +71,7 @@ final class Results {
     }
 
     /** Returns the median, which is the mean of the middle two for an even count, and NaN for no values. */
-    static double median(double... values) {
+    public static double median(double... values) {
         if (values.length == 0) {
             return Double.NaN;
         }
@@ -82,7 +82,7 @@ final class Results {
     }
 
     /** Formats a number with at least three significant digits: 0.123, 12.3, 123, 12,345. */
-    static String number(double value) {
+    public static String number(double value) {
         if (!Double.isFinite(value)) {
             return "–";
         }

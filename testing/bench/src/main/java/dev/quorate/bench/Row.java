@@ -116,7 +116,6 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                 plain("connections", "600 connections", connections, Figure.RATE),
                 new Row("slow-connections", "slow fsync: 600 connections", Stage.SLOW_FSYNC, connections, Figure.RATE),
                 plain("watchers", "1,000 watchers notified, p50", watchers, Figure.P50),
-                plain("watchers-10k", "10,000 watchers notified, p50", new Workload.Watchers(10_000), Figure.P50),
                 plain("lock", "Curator lock, 50 contenders", lock, Figure.RATE),
                 zones("zones-follower-write", "one write in flight to a follower, p50", followerWrite, Figure.P50),
                 zones("zones-leader-write", "one write in flight to the leader, p50", leaderWrite, Figure.P50),
@@ -161,11 +160,11 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                 plain("flood-lists-rate", "the flood of child lists", listFlood, Figure.RATE),
                 plain("flood-multis", "one write beside a flood of large multis, p50", multiFlood, Figure.P50),
                 plain("flood-multis-rate", "the flood of large multis", multiFlood, Figure.RATE),
-                library("java-creates", "creates", Mix.CREATES, SMALL),
-                library("java-writes", "writes, 100 B", Mix.WRITES, SMALL),
-                library("java-writes-1k", "writes, 1 KiB", Mix.WRITES, LARGE),
-                library("java-reads", "reads", Mix.READS, SMALL),
-                library("java-mixed", "70 % reads, 30 % writes", Mix.MIXED, SMALL),
+                plain(
+                        "java-mixed",
+                        "Java client: 70 % reads, 30 % writes",
+                        new Workload.LibraryRequests(Load.pipelined(Mix.MIXED, SMALL)),
+                        Figure.RATE),
                 gap("hand-over", "leader hands over by command", LeaderChange.COMMAND),
                 gap("leader-kill", "leader killed", LeaderChange.KILL),
                 gap("leader-end", "leader gets SIGTERM", LeaderChange.TERMINATE),
@@ -229,11 +228,6 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
 
     private static Row cold(String name, String title, Workload workload, Figure figure) {
         return new Row(name, "Pod: " + title, Stage.COLD, workload, figure);
-    }
-
-    private static Row library(String name, String title, Mix mix, int dataBytes) {
-        var workload = new Workload.LibraryRequests(Load.pipelined(mix, dataBytes));
-        return plain(name, "Java client: " + title, workload, Figure.RATE);
     }
 
     private static Row gap(String name, String title, LeaderChange change) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The command-line options that select the servers to compare: Quorate, ZooKeeper, etcd or another Quorate build. */
-final class SideOptions {
+public final class SideOptions {
     private static final List<String> PRODUCTS = List.of("ours", "zookeeper", "etcd");
 
     @Option(names = "--only", split = ",", paramLabel = "SIDE", description = "some of ours, zookeeper and etcd")
@@ -38,6 +38,8 @@ final class SideOptions {
 
     @Option(names = "--self-check", description = "ZooKeeper on both sides: ratios other than 1 are noise")
     private boolean selfCheck;
+
+    SideOptions() {}
 
     /** @param usage creates the exception for an invalid option */
     void check(Function<String, RuntimeException> usage) throws IOException {
@@ -129,7 +131,7 @@ final class SideOptions {
         return new Side(title, Product.ZOOKEEPER, Build.zooKeeperClassPath());
     }
 
-    static List<String> jars(Path directory) throws IOException {
+    public static List<String> jars(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats the results as Markdown and CSV. Rows and sides without samples are omitted. */
-final class Tables {
+public final class Tables {
     private static final double PERCENT = 100;
     private static final List<Figure> PERCENTILES = List.of(Figure.P50, Figure.P99, Figure.P999, Figure.MAX);
     private static final List<String> DETAIL_HEADINGS = List.of(
@@ -136,11 +136,11 @@ final class Tables {
     }
 
     /** The first two columns are text, and the others are numbers. */
-    static String heading(List<String> titles) {
+    public static String heading(List<String> titles) {
         return line(titles) + "|---|---|" + "---:|".repeat(titles.size() - 2) + "\n";
     }
 
-    static String line(List<String> cells) {
+    public static String line(List<String> cells) {
         return "| " + String.join(" | ", cells) + " |\n";
     }
 }

@@ -10,15 +10,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Recorder;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a workload through the asynchronous API of ZooKeeper's Java client. The library uses more CPU than the members,
+ * Runs reads and writes through the asynchronous API of ZooKeeper's Java client. The library uses more CPU than the members,
  * so the result shows what applications see, not the capacity of the members.
  */
 public final class LibraryLoad {
@@ -65,9 +63,6 @@ public final class LibraryLoad {
             for (User user : users) {
                 user.awaitAnswers();
             }
-            for (User user : users) {
-                user.deleteCreated();
-            }
             return measurement;
         } finally {
             stopped = true;
@@ -89,17 +84,13 @@ public final class LibraryLoad {
     /** One client. Its event thread sends a new request for each reply. */
     private final class User {
         private final ZooKeeper client;
-        private final InetSocketAddress member;
         private final int[] order;
-        private final String parent;
         private final Semaphore permits = new Semaphore(load.inFlight());
         private int sent;
 
         User(int number, InetSocketAddress member) throws IOException, InterruptedException {
-            this.member = member;
             this.order =
                     new SplittableRandom(number).ints(1 << 12, 0, Znodes.COUNT).toArray();
-            this.parent = load.mix() == Load.Mix.CREATES ? Znodes.newParent(member) : "";
             var connected = new CountDownLatch(1);
             this.client = new ZooKeeper(
                     member.getAddress().getHostAddress() + ":" + member.getPort(), SESSION_TIMEOUT_MS, event -> {
@@ -129,12 +120,6 @@ public final class LibraryLoad {
             }
         }
 
-        synchronized void deleteCreated() throws IOException {
-            if (load.mix() == Load.Mix.CREATES) {
-                Znodes.deleteChildren(member, parent, sent);
-            }
-        }
-
         void close() {
             try {
                 client.close();
@@ -150,15 +135,7 @@ public final class LibraryLoad {
             int number = ++sent;
             String path = paths.get(order[number & (order.length - 1)]);
             long sentNanos = System.nanoTime();
-            if (load.mix() == Load.Mix.CREATES) {
-                client.create(
-                        Znodes.child(parent, number),
-                        data,
-                        Ids.OPEN_ACL_UNSAFE,
-                        CreateMode.PERSISTENT,
-                        (code, requested, context, name) -> onReply(code, sentNanos),
-                        null);
-            } else if (load.mix().isRead(number)) {
+            if (load.mix().isRead(number)) {
                 client.getData(path, false, (code, requested, context, read, stat) -> onReply(code, sentNanos), null);
             } else {
                 client.setData(path, data, -1, (code, requested, context, stat) -> onReply(code, sentNanos), null);

@@ -20,7 +20,8 @@ public final class Build {
     public static final Path TARGET = Path.of(System.getProperty("quorate.bench.target", "target"));
 
     /** The root of this checkout. */
-    static final Path SOURCES = TARGET.toAbsolutePath().resolve("../../..").normalize();
+    public static final Path SOURCES =
+            TARGET.toAbsolutePath().resolve("../../..").normalize();
 
     private Build() {}
 
@@ -41,6 +42,14 @@ public final class Build {
         }
         entries.add(Files.readString(TARGET.resolve("quorate.classpath")).strip());
         return String.join(File.pathSeparator, entries);
+    }
+
+    /** Returns the argument files that a checkout's {@code bin/quorate-server} chooses on this machine. */
+    public static List<Path> compilerOptions(Path checkout) {
+        Path common = checkout.resolve("bin/lib/compiler.options");
+        return Runtime.getRuntime().availableProcessors() > 1
+                ? List.of(common, common.resolveSibling("eager-compiler.options"))
+                : List.of(common);
     }
 
     /** Builds the releases unless they are cached, and returns the folder that has a subfolder for each version. */
@@ -79,7 +88,12 @@ public final class Build {
 
     /** Returns a new directory, which is deleted with its contents when this JVM exits. */
     static Path temporaryDirectory(String prefix) throws IOException {
-        Path directory = Files.createTempDirectory(Files.createDirectories(TARGET), prefix + "-");
+        return temporaryDirectory(TARGET, prefix);
+    }
+
+    /** Like {@link #temporaryDirectory(String)}, in this parent. */
+    public static Path temporaryDirectory(Path parent, String prefix) throws IOException {
+        Path directory = Files.createTempDirectory(Files.createDirectories(parent), prefix + "-");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             try {
                 Folders.delete(directory);

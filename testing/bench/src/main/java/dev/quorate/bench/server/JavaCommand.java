@@ -13,8 +13,6 @@ import java.util.List;
 
 /** Writes the configuration of a Quorate or ZooKeeper member, and builds its command line. */
 final class JavaCommand {
-    static final String ADMIN_TOKEN = "benchmark";
-
     /** The flags of {@code bin/quorate-server}, without those for the compiler. Both products get them. */
     private static final List<String> JVM_FLAGS = List.of(
             "-XX:+UseG1GC",
@@ -33,7 +31,8 @@ final class JavaCommand {
         var flags = new ArrayList<String>();
         if (side.product() == Product.QUORATE) {
             config.add("admin.serverPort=" + ports.get(id - 1).admin());
-            config.add("quorate.adminTokenFile=" + Files.writeString(folder.resolve("admin.token"), ADMIN_TOKEN));
+            config.add("quorate.adminTokenFile="
+                    + Files.writeString(folder.resolve("admin.token"), MemberProcess.ADMIN_TOKEN));
             flags.add("-Dquorate.bind=" + Members.HOST);
         } else {
             config.add("admin.enableServer=false");
@@ -51,7 +50,7 @@ final class JavaCommand {
         }
         Image image = settings.pod() == null ? null : side.image();
         var command = new ArrayList<>(image == null ? onJdk(side, settings, flags) : image.command(flags));
-        command.add(Files.write(folder.resolve("zoo.cfg"), config).toString());
+        command.add(Files.write(folder.resolve(MemberProcess.CONFIG), config).toString());
         return command;
     }
 
@@ -75,13 +74,7 @@ final class JavaCommand {
     /** Returns the side's own argument file, or those that {@code bin/quorate-server} chooses on this machine. */
     private static List<Path> compilerOptions(Side side) {
         Path own = side.compilerOptions();
-        if (own != null) {
-            return List.of(own);
-        }
-        Path common = Build.SOURCES.resolve("bin/lib/compiler.options");
-        return Runtime.getRuntime().availableProcessors() > 1
-                ? List.of(common, common.resolveSibling("eager-compiler.options"))
-                : List.of(common);
+        return own == null ? Build.compilerOptions(Build.SOURCES) : List.of(own);
     }
 
     private static List<String> sharedConfig(
@@ -99,7 +92,7 @@ final class JavaCommand {
                 // The log is purged after the first snapshot, as in an old ensemble. ZooKeeper raises this to 3.
                 "autopurge.snapRetainCount=1",
                 "autopurge.purgeInterval=1",
-                "4lw.commands.whitelist=srvr,ruok"));
+                "4lw.commands.whitelist=srvr,ruok,mntr,dump,cons,wchc"));
         if (settings.certificate() != null) {
             config.addAll(tlsConfig(settings.certificate(), folder));
         }

@@ -17,6 +17,10 @@ import java.util.Optional;
 
 /** One member process, with its directory and its log. */
 public final class MemberProcess extends ServerProcess {
+    public static final String ADMIN_TOKEN = "benchmark";
+
+    static final String CONFIG = "zoo.cfg";
+
     /** The file in which {@code slow-fsync.c} counts. */
     static final String FSYNC_COUNT = "fsyncs";
 
@@ -58,6 +62,14 @@ public final class MemberProcess extends ServerProcess {
         return ModeProbe.of(side.product(), clientSocket(), timeoutMs);
     }
 
+    public String adminAddress() {
+        return Members.HOST + ":" + adminPort;
+    }
+
+    public Path config() {
+        return folder.resolve(CONFIG);
+    }
+
     public DataDirectory data() {
         return new DataDirectory(folder.resolve("data"));
     }
@@ -97,8 +109,8 @@ public final class MemberProcess extends ServerProcess {
 
     /** Asks a Quorate leader to hand over. */
     public void handOver() throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create("http://" + Members.HOST + ":" + adminPort + "/v1/handover"))
-                .header("Authorization", "Bearer " + JavaCommand.ADMIN_TOKEN)
+        var request = HttpRequest.newBuilder(URI.create("http://" + adminAddress() + "/v1/handover"))
+                .header("Authorization", "Bearer " + ADMIN_TOKEN)
                 .POST(HttpRequest.BodyPublishers.noBody());
         try (var http = HttpClient.newHttpClient()) {
             var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -55,7 +55,10 @@ public record ProcessSettings(
 
     /** Returns a copy with a new certificate. */
     public ProcessSettings withTls() {
-        Credential issued = new TestCa("benchmark").issue("CN=member", Members.HOST, "localhost");
+        return withTls(new TestCa("benchmark").issue("CN=member", Members.HOST, "localhost"));
+    }
+
+    public ProcessSettings withTls(Credential issued) {
         return new ProcessSettings(dataRoot, heap, jvmFlags, recordings, issued, launcher, pod, peerDelay, agent);
     }
 
