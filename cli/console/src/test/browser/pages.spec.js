@@ -92,11 +92,11 @@ test('create a znode, set its ACL, and delete a subtree after a preview', async 
 });
 
 test('Escape stops a delete, and the dialog says how many znodes are gone', async ({ page, writable }) => {
-  // The delete is held back until the page asks to stop it, and that request is repeated until the delete has begun.
+  // The delete is held back until the console has the request to stop it.
   await page.route('**/api/delete', async (route) => {
-    const stop = page.waitForRequest('**/api/stop');
+    const stop = page.waitForResponse('**/api/stop');
     await page.keyboard.press('Escape');
-    await stop;
+    await (await stop).finished();
     await route.continue();
   });
   await open(page, writable, '/tree/queue/emails');

@@ -11,6 +11,7 @@ import dev.quorate.cli.znode.ZnodePath;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.KeeperException;
 
@@ -18,6 +19,10 @@ import org.apache.zookeeper.KeeperException;
 final class Api {
     private final Map<String, Call> calls = new HashMap<>();
     private final Map<String, Job> stoppable = new ConcurrentHashMap<>();
+
+    /** The names of the jobs to stop. The request to stop a job can overtake it. */
+    private final Set<String> stopped = ConcurrentHashMap.newKeySet();
+
     private final Connections connections;
     private final boolean allowWrites;
 
@@ -73,10 +78,12 @@ final class Api {
         read("stop", Stop.class, (request, feedback) -> stop(request.job()));
     }
 
-    /** Returns false if the job has ended, or has not begun. */
+    /** Returns whether the job is running. */
     private boolean stop(String name) {
+        stopped.add(name);
         Job job = stoppable.get(name);
         if (job != null) {
+            stopped.remove(name);
             job.requestStop();
         }
         return job != null;
@@ -93,6 +100,9 @@ final class Api {
             }
             if (request instanceof Stoppable named) {
                 stoppable.put(named.job(), job);
+                if (stopped.remove(named.job())) {
+                    job.requestStop();
+                }
             }
             try {
                 return handler.handle(request, job);

@@ -4,6 +4,7 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.AclIds;
 import dev.quorate.cli.znode.AclText;
 import dev.quorate.cli.znode.SubtreeDelete;
 import dev.quorate.cli.znode.ZnodePath;

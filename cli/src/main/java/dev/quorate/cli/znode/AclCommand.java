@@ -59,6 +59,7 @@ public final class AclCommand extends CliCommand {
     @Override
     protected void run() throws KeeperException, InterruptedException {
         if (!newAcl.isEmpty()) {
+            newAcl.forEach(entry -> AclIds.requireUsable(entry.getId()));
             replace(target().zooKeeper());
         } else if (recursive) {
             throw CliException.usage("--recursive needs --set");

@@ -74,6 +74,7 @@ public final class CreateCommand extends CliCommand {
     protected void run() throws InterruptedException {
         String path = path();
         CreateMode mode = mode();
+        acl.forEach(entry -> AclIds.requireUsable(entry.getId()));
         byte[] bytes = data.read(text, terminal());
         List<ACL> entries = acl.isEmpty() ? ZooDefs.Ids.OPEN_ACL_UNSAFE : acl;
         ZooKeeper zooKeeper = target().zooKeeper();

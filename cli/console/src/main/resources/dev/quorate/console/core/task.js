@@ -68,13 +68,10 @@ export function useTask(work, stop) {
  * @param {boolean} [stoppable] Whether cancelling asks the server to stop, whose failure then says how far it has come.
  */
 export function useWrite(subject, work, stoppable = false) {
-  const job = crypto.randomUUID();
+  let job = crypto.randomUUID();
   const uncertain = () => `${subject()} may be applied${stoppable ? ' in part' : ''}`;
   let disposed = false;
-  async function stop() {
-    // The server may not have begun yet.
-    while (task.running && !(await call('stop', { job }).catch(() => true)));
-  }
+  const stop = () => call('stop', { job }).catch(() => null);
   /** @param {Failure} failure @returns {never} */
   function onFailure(failure) {
     if (failure.code === 'STOPPED') throw new CallError('OUTCOME_UNKNOWN', `${failure.message}. ${uncertain()}`);
@@ -86,8 +83,13 @@ export function useWrite(subject, work, stoppable = false) {
     if (disposed) warnings.set(job, `${subject()} is applied, although its dialog was closed`);
     return disposed ? null : result;
   }
+  /** @param {CallOptions} options */
+  function attempt(options) {
+    job = crypto.randomUUID(); // a late stop must not end the next attempt
+    return work(options, job).then(onResult, onFailure);
+  }
   /** @type {Task<T | null>} */
-  const task = useTask((options) => work(options, job).then(onResult, onFailure), stoppable ? stop : undefined);
+  const task = useTask(attempt, stoppable ? stop : undefined);
   onScopeDispose(() => {
     disposed = true;
     if (task.running) warnings.set(job, `${uncertain()}, because it was already sent. Check the result`);

@@ -1,4 +1,4 @@
-package dev.quorate.cli.console;
+package dev.quorate.cli.znode;
 
 import dev.quorate.cli.terminal.CliException;
 import java.util.Base64;
@@ -7,14 +7,14 @@ import javax.security.auth.x500.X500Principal;
 import org.apache.zookeeper.data.Id;
 
 /** Refuses the ids that a server accepts in an ACL although no client can ever have them. */
-final class AclIds {
+public final class AclIds {
     /** The sizes of MD5, SHA-1, and the variants of SHA-2 and SHA-3. */
     private static final Set<Integer> HASH_BYTES = Set.of(16, 20, 28, 32, 48, 64);
 
     private AclIds() {}
 
     /** No message repeats a digest's id, which may have a password. */
-    static void requireUsable(Id id) {
+    public static void requireUsable(Id id) {
         String name = id.getId();
         if (id.getScheme().equals("auth")) {
             return; // the server ignores its id
