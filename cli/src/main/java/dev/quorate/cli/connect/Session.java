@@ -119,7 +119,7 @@ public final class Session implements AutoCloseable {
                     ? new StaticHostProvider(servers, SaslTls::resolve)
                     : new StaticHostProvider(servers);
             session = new Session(
-                    new ZooKeeper(connectString, SESSION_TIMEOUT_MS, watcher, false, hosts, config), temporaryFiles);
+                    new MultiReadClient(connectString, SESSION_TIMEOUT_MS, watcher, hosts, config), temporaryFiles);
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.USAGE, "'" + connectString + "' is not a connect string: " + e.getMessage(), e);

@@ -1,6 +1,8 @@
 package dev.quorate.cli.console;
 
+import dev.quorate.cli.connect.MultiReadClient.Kind;
 import dev.quorate.cli.terminal.Feedback;
+import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.LinkedPath;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.SubtreeSize;
@@ -64,7 +66,7 @@ final class SubtreeScans {
                 Pattern.compile(search.text(), Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
         var matches = new ArrayList<Match>();
         var searched = new AtomicLong();
-        var reads = new Pipeline();
+        var reads = new BatchedReads(zooKeeper);
         var walk = new TreeWalk(zooKeeper, feedback);
         boolean complete = true;
         try {
@@ -76,12 +78,11 @@ final class SubtreeScans {
                 } else if (search.inData()
                         && visit.stat() != null
                         && visit.stat().getDataLength() > 0) {
-                    reads.send(done -> zooKeeper.getData(
+                    reads.add(
+                            Kind.DATA,
                             path,
-                            false,
-                            (code, same, context, data, stat) ->
-                                    done.accept(() -> searchData(path, code, data, text, matches)),
-                            null));
+                            visit.stat().getDataLength(),
+                            result -> searchData(path, result.code(), result.data(), text, matches));
                 }
             });
             reads.finish();

@@ -15,18 +15,23 @@ public final class Json {
 
     /** Returns one line. JSON allows some characters that a terminal interprets, so those are escaped too. */
     public static String write(Object value) {
-        var safe = new StringBuilder();
+        String json;
         try {
-            MAPPER.writeValueAsString(value).chars().forEach(c -> {
-                if (SafeText.isUnsafe((char) c)) {
-                    safe.append("\\u").append(HexFormat.of().toHexDigits((char) c));
-                } else {
-                    safe.append((char) c);
-                }
-            });
+            json = MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("Cannot write " + value.getClass() + " as JSON", e);
         }
+        if (SafeText.isSafe(json)) {
+            return json;
+        }
+        var safe = new StringBuilder();
+        json.chars().forEach(c -> {
+            if (SafeText.isUnsafe((char) c)) {
+                safe.append("\\u").append(HexFormat.of().toHexDigits((char) c));
+            } else {
+                safe.append((char) c);
+            }
+        });
         return safe.toString();
     }
 }

@@ -14,6 +14,9 @@ public final class SafeText {
 
     /** Escapes control characters, including line breaks, and the characters that reorder text. */
     public static String line(String text) {
+        if (isSafe(text)) {
+            return text;
+        }
         var safe = new StringBuilder(text.length());
         text.chars().forEach(c -> append(safe, (char) c));
         return safe.toString();
@@ -53,6 +56,16 @@ public final class SafeText {
             }
         }
         return safe.toString();
+    }
+
+    static boolean isSafe(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if ((c < ' ' || c > '~') && isUnsafe(c)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static boolean isUnsafe(char c) {

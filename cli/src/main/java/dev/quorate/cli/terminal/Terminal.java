@@ -55,7 +55,7 @@ public final class Terminal implements Feedback {
     public Terminal(
             InputStream in, OutputStream out, OutputStream err, Devices devices, Map<String, String> environment) {
         this.in = in;
-        this.out = new BufferedOutputStream(out);
+        this.out = new BufferedOutputStream(out, 64 << 10);
         this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
         this.devices = devices;
         this.environment = environment;

@@ -10,6 +10,7 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import org.apache.zookeeper.KeeperException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,11 +62,9 @@ public final class DiskUsageCommand extends CliCommand {
         var walk = new TreeWalk(target().zooKeeper(), terminal());
         List<SubtreeSize> all = SubtreeSize.measure(walk, path, depth);
         // The size of an unread subtree is unknown, so it has no rank.
-        List<SubtreeSize> subtrees = all.stream()
-                .filter(size -> !size.isUnread())
-                .sorted(largestFirst())
-                .toList();
-        List<SubtreeSize> largest = subtrees.stream().limit(limit + 1L).toList();
+        List<SubtreeSize> subtrees =
+                all.stream().filter(size -> !size.isUnread()).toList();
+        List<SubtreeSize> largest = largest(subtrees);
         if (output.isJson()) {
             terminal()
                     .printJsonArray(largest.stream()
@@ -88,6 +87,21 @@ public final class DiskUsageCommand extends CliCommand {
             terminal().note("Not listed: " + Units.count(subtrees.size() - largest.size(), "smaller subtree"));
         }
         walk.requireComplete("the totals are too low");
+    }
+
+    /** Returns the top and the listed subtrees, without sorting all others. */
+    private List<SubtreeSize> largest(List<SubtreeSize> subtrees) {
+        Comparator<SubtreeSize> order = largestFirst();
+        var kept = new PriorityQueue<>(order.reversed());
+        for (SubtreeSize size : subtrees) {
+            if (kept.size() <= limit) {
+                kept.add(size);
+            } else if (order.compare(size, kept.element()) < 0) {
+                kept.remove();
+                kept.add(size);
+            }
+        }
+        return kept.stream().sorted(order).toList();
     }
 
     private Comparator<SubtreeSize> largestFirst() {

@@ -1,7 +1,6 @@
 package dev.quorate.cli.znode;
 
 import java.util.AbstractList;
-import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +62,23 @@ public final class LinkedPath {
 
     @Override
     public String toString() {
-        var segments = new ArrayDeque<String>();
-        for (LinkedPath each = this; each != null; each = each.parent) {
-            segments.push(parent != null && each.name.equals(ZnodePath.ROOT) ? "" : each.name);
+        if (parent == null) {
+            return name;
         }
-        return String.join("/", segments);
+        int length = 0;
+        LinkedPath top = this;
+        for (; top.parent != null; top = top.parent) {
+            length += 1 + top.name.length();
+        }
+        String prefix = top.name.equals(ZnodePath.ROOT) ? "" : top.name;
+        char[] text = new char[prefix.length() + length];
+        prefix.getChars(0, prefix.length(), text, 0);
+        int at = text.length;
+        for (LinkedPath each = this; each.parent != null; each = each.parent) {
+            at -= each.name.length();
+            each.name.getChars(0, each.name.length(), text, at);
+            text[--at] = '/';
+        }
+        return new String(text);
     }
 }

@@ -8,9 +8,13 @@ import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.cli.terminal.Units;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,6 +41,8 @@ public final class ListCommand extends CliCommand {
     @Mixin
     private OutputOption output = new OutputOption();
 
+    private record Child(String name, @Nullable Stat stat) {}
+
     @Override
     protected void run() throws KeeperException, InterruptedException {
         if (details) {
@@ -62,28 +68,33 @@ public final class ListCommand extends CliCommand {
     }
 
     private void listDetails() throws KeeperException, InterruptedException {
-        var children = new TreeMap<String, TreeWalk.Visit>();
+        var children = new ArrayList<Child>();
         new TreeWalk(target().zooKeeper(), terminal()).run(path, 1, visit -> {
             if (visit.depth() == 1) {
-                children.put(visit.znode().name(), visit);
+                children.add(new Child(visit.znode().name(), visit.stat()));
             }
         });
+        children.sort(Comparator.comparing(Child::name));
         if (output.isJson()) {
             terminal()
-                    .printJsonArray(
-                            children.values().stream().map(child -> ZnodeStat.Entry.of(child.path(), child.stat())));
+                    .printJsonArray(children.stream()
+                            .map(child -> ZnodeStat.Entry.of(ZnodePath.child(path, child.name()), child.stat())));
             return;
         }
         var table = new Table("NAME", "SIZE", "CHILDREN", "MODIFIED", "EPHEMERAL OWNER");
-        children.forEach((name, child) -> {
-            ZnodeStat stat = child.stat() == null ? null : ZnodeStat.of(child.stat());
+        for (Child child : children) {
+            Stat stat = child.stat();
             if (stat == null) {
-                table.row(name, "(denied)");
+                table.row(child.name(), "(denied)");
             } else {
-                String owner = stat.ephemeralOwner().equals(Units.hex(0)) ? null : stat.ephemeralOwner();
-                table.row(name, Units.bytes(stat.dataLength()), stat.numChildren(), stat.mtime(), owner);
+                table.row(
+                        child.name(),
+                        Units.bytes(stat.getDataLength()),
+                        stat.getNumChildren(),
+                        Instant.ofEpochMilli(stat.getMtime()),
+                        stat.getEphemeralOwner() == 0 ? null : Units.hex(stat.getEphemeralOwner()));
             }
-        });
+        }
         terminal().print(table);
     }
 }

@@ -59,6 +59,14 @@ public final class Pipeline {
         return inFlight == 0;
     }
 
+    int inFlight() {
+        return inFlight;
+    }
+
+    boolean hasResponse() {
+        return !responses.isEmpty();
+    }
+
     void handleNext() throws KeeperException, InterruptedException {
         inFlight--;
         Handler next = responses.poll(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,5 +1,6 @@
 package dev.quorate.cli.znode;
 
+import dev.quorate.cli.connect.MultiReadClient;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -7,12 +8,15 @@ import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.SignalNote;
 import dev.quorate.cli.terminal.Units;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +26,18 @@ public final class SubtreeDelete {
     /** The server refuses to delete these, but only after everything below them is gone. */
     private static final Set<String> PERMANENT = Set.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
 
+    /** A member applies a multi in one step, during which other clients wait. */
+    private static final int BATCH_ZNODES = 100;
+
+    /** Far below the default {@code jute.maxbuffer}, which a client cannot ask for. */
+    private static final int BATCH_BYTES = 32 << 10;
+
+    /** Another client's write can queue behind these. */
+    private static final int BATCHES_IN_FLIGHT = 8;
+
+    /** A delete in a multi has a header, the length of its path, and a version. */
+    private static final int BYTES_PER_DELETE = 9 + 4 + 4;
+
     private final ZooKeeper zooKeeper;
     private final Feedback feedback;
     private final List<LinkedPath> paths = new ArrayList<>();
@@ -30,6 +46,12 @@ public final class SubtreeDelete {
     private long newestCzxid;
     private final AtomicLong deleted = new AtomicLong();
     private @Nullable KeeperException failure;
+
+    /** The znodes at the start of {@link #paths} for which no request was sent. */
+    private int unsent;
+
+    /** The znodes of the multis that the server has refused, each before its parent. */
+    private final Deque<String> refused = new ArrayDeque<>();
 
     private SubtreeDelete(ZooKeeper zooKeeper, Feedback feedback) {
         this.zooKeeper = zooKeeper;
@@ -83,16 +105,13 @@ public final class SubtreeDelete {
     public long run() throws KeeperException, InterruptedException {
         // The server applies a session's requests in order, so a parent need not wait for its children's responses.
         var pipeline = new Pipeline();
-        int unsent = paths.size();
+        unsent = paths.size();
         try (var progress = feedback.progress("Deleting znodes", paths.size(), Progress.Unit.ITEMS);
                 var note = new SignalNote(feedback, () -> "Stopped after deleting at least " + tally())) {
-            while (unsent > 0 && failure == null && !feedback.isStopRequested()) {
-                String next = paths.get(--unsent).toString();
-                pipeline.send(done -> zooKeeper.delete(
-                        next, -1, (code, same, context) -> done.accept(() -> onDeleted(code, next)), null));
-                progress.advance(1);
+            while (unsent > 0 && mayContinue()) {
+                deleteInBatches(pipeline, progress);
+                deleteRefusedSingly(pipeline);
             }
-            pipeline.finish();
         } catch (KeeperException unanswered) {
             failure = unanswered;
         }
@@ -106,10 +125,66 @@ public final class SubtreeDelete {
                                     : cause.getMessage()),
                     failure);
         }
-        if (unsent > 0) {
+        if (unsent > 0 || !refused.isEmpty()) {
             throw new CliException(ExitCode.FAILED, "Stopped after deleting " + tally());
         }
         return deleted.get();
+    }
+
+    private boolean mayContinue() {
+        return failure == null && !feedback.isStopRequested();
+    }
+
+    /** Stops at a refused multi, because the parents of its znodes cannot be deleted before them. */
+    private void deleteInBatches(Pipeline pipeline, Progress progress) throws KeeperException, InterruptedException {
+        while (unsent > 0 && refused.isEmpty() && mayContinue()) {
+            List<Op> batch = nextBatch();
+            pipeline.send(done -> zooKeeper.multi(
+                    batch, (code, path, context, results) -> done.accept(() -> onBatch(code, batch)), null));
+            progress.advance(batch.size());
+            if (pipeline.inFlight() == BATCHES_IN_FLIGHT) {
+                pipeline.handleNext();
+            }
+        }
+        pipeline.finish();
+    }
+
+    private List<Op> nextBatch() {
+        var batch = new ArrayList<Op>();
+        int bytes = 0;
+        while (unsent > 0 && batch.size() < BATCH_ZNODES) {
+            String path = paths.get(unsent - 1).toString();
+            bytes += BYTES_PER_DELETE + MultiReadClient.requestBytes(zooKeeper, path);
+            if (bytes > BATCH_BYTES && !batch.isEmpty()) {
+                break;
+            }
+            batch.add(Op.delete(path, -1));
+            unsent--;
+        }
+        return batch;
+    }
+
+    private void onBatch(int resultCode, List<Op> batch) {
+        try {
+            Pipeline.check(resultCode, batch.getFirst().getPath());
+            deleted.addAndGet(batch.size());
+        } catch (KeeperException e) {
+            if (ZooKeeperErrors.explainWrite(e).exitCode() == ExitCode.OUTCOME_UNKNOWN) {
+                failure = failure == null ? e : failure;
+            } else {
+                batch.forEach(delete -> refused.add(delete.getPath()));
+            }
+        }
+    }
+
+    /** A multi fails as a whole, even if one of its znodes is merely gone. */
+    private void deleteRefusedSingly(Pipeline pipeline) throws KeeperException, InterruptedException {
+        while (!refused.isEmpty() && mayContinue()) {
+            String next = refused.remove();
+            pipeline.send(done -> zooKeeper.delete(
+                    next, -1, (code, same, context) -> done.accept(() -> onDeleted(code, next)), null));
+        }
+        pipeline.finish();
     }
 
     private String tally() {

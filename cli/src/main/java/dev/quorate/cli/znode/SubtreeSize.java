@@ -5,17 +5,20 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 
 /** The znodes and the bytes of data in a subtree, including its top. */
 public final class SubtreeSize {
     private final LinkedPath top;
+    private final @Nullable SubtreeSize above;
     private final boolean isUnread;
     private long znodes;
     private long bytes;
     private boolean isIncomplete;
 
-    private SubtreeSize(LinkedPath top, boolean isUnread) {
+    private SubtreeSize(LinkedPath top, @Nullable SubtreeSize above, boolean isUnread) {
         this.top = top;
+        this.above = above;
         this.isUnread = isUnread;
     }
 
@@ -23,20 +26,25 @@ public final class SubtreeSize {
     public static List<SubtreeSize> measure(TreeWalk walk, String top, int depth)
             throws KeeperException, InterruptedException {
         var sizes = new ArrayList<SubtreeSize>();
-        var byTop = new IdentityHashMap<LinkedPath, SubtreeSize>();
+        var parents = new IdentityHashMap<LinkedPath, SubtreeSize>();
         walk.run(top, TreeWalk.ALL_LEVELS, visit -> {
             Stat stat = visit.stat();
-            if (visit.depth() <= depth) {
-                sizes.add(new SubtreeSize(visit.znode(), stat == null));
-                byTop.put(visit.znode(), sizes.getLast());
+            LinkedPath ancestor = visit.znode().parent();
+            for (int level = visit.depth() - 1; level > depth && ancestor != null; level--) {
+                ancestor = ancestor.parent();
             }
-            for (LinkedPath each = visit.znode(); each != null; each = each.parent()) {
-                SubtreeSize size = byTop.get(each);
-                if (size != null) {
-                    size.znodes++;
-                    size.bytes += stat == null ? 0 : stat.getDataLength();
-                    size.isIncomplete |= stat == null;
+            SubtreeSize size = parents.get(ancestor);
+            if (visit.depth() <= depth) {
+                size = new SubtreeSize(visit.znode(), size, stat == null);
+                sizes.add(size);
+                if (stat != null && stat.getNumChildren() > 0) {
+                    parents.put(visit.znode(), size);
                 }
+            }
+            for (; size != null; size = size.above) {
+                size.znodes++;
+                size.bytes += stat == null ? 0 : stat.getDataLength();
+                size.isIncomplete |= stat == null;
             }
         });
         return sizes;

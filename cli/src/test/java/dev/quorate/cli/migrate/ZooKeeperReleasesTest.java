@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.Cli;
+import dev.quorate.cli.znode.Subtrees;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.FreePorts;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -53,6 +55,21 @@ class ZooKeeperReleasesTest {
                         Arguments.of("3.10.0", ""),
                         Arguments.of(ZooKeeperProcess.CURRENT, "snappy"))
                 : Stream.of(Arguments.of(ZooKeeperProcess.CURRENT, "snappy"));
+    }
+
+    /** This release has no multiRead, and closes the connection of a client that sends one. */
+    @Test
+    void subtreeCommandsWorkOnZooKeeper35() throws Exception {
+        Path data = folder.resolve("zookeeper/data");
+        String address = "127.0.0.1:" + FreePorts.next();
+        try (var server = new ZooKeeperProcess("3.5.10", data, data, address, "");
+                var client = server.connect()) {
+            Subtrees.create(client, Subtrees.flat("/app", 600), new byte[1]);
+            Cli cli = new Cli().env("QUORATE_SERVER", address).env("QUORATE_TIMEOUT", "60s");
+            assertThat(cli.ok("tree", "/app").out()).hasLineCount(601);
+            assertThat(cli.ok("ls", "-l", "/app").out()).hasLineCount(601);
+            assertThat(cli.ok("delete", "-ry", "/app").out()).isEqualTo("Deleted 601 znodes\n");
+        }
     }
 
     @ParameterizedTest

@@ -1,24 +1,31 @@
 package dev.quorate.cli.znode;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Login;
+import dev.quorate.cli.connect.MultiReadClient;
 import dev.quorate.cli.connect.Session;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +213,102 @@ abstract class ZnodeCommandsContract {
 
         assertThat(cli().fails(ExitCode.DENIED, "delete", "-r", "-y", "/partial"))
                 .contains("Stopped after 0 of 3 znodes", "/partial/locked/a");
+    }
+
+    private Session session() throws InterruptedException {
+        return Session.open(address(), null, new Login.Anonymous(), Duration.ofSeconds(60));
+    }
+
+    private static Terminal silent() {
+        return Cli.pipedTo(OutputStream.nullOutputStream());
+    }
+
+    @Test
+    void walkSkipsZnodesThatAreDeletedMeanwhile() throws Exception {
+        try (var session = session()) {
+            ZooKeeper client = session.zooKeeper();
+            Subtrees.create(client, Subtrees.flat("/shrinking", 3), new byte[0]);
+            var visited = new ArrayList<String>();
+            new TreeWalk(client, silent()).run("/shrinking", TreeWalk.ALL_LEVELS, visit -> {
+                visited.add(visit.path());
+                if (visit.depth() == 0) {
+                    client.delete("/shrinking/1", -1);
+                }
+            });
+            assertThat(visited).containsExactlyInAnyOrder("/shrinking", "/shrinking/0", "/shrinking/2");
+        }
+    }
+
+    @Test
+    void recursiveDeleteSkipsZnodesThatAreGoneAndKeepsNewOnes() throws Exception {
+        try (var session = session()) {
+            ZooKeeper client = session.zooKeeper();
+            Subtrees.create(client, Subtrees.flat("/busy", 3000), new byte[0]);
+            var listed = SubtreeDelete.list(client, silent(), "/busy");
+            for (int index : new int[] {5, 2999}) { // in the last and in the first multi
+                client.delete(listed.paths().get(index), -1);
+            }
+            assertThat(listed.run()).isEqualTo(2999);
+            assertThat(client.exists("/busy", false)).isNull();
+
+            Subtrees.create(client, Subtrees.flat("/busy", 600), new byte[0]);
+            listed = SubtreeDelete.list(client, silent(), "/busy");
+            cli().ok("create", "/busy/new");
+            assertThatThrownBy(listed::run)
+                    .hasMessage("Stopped after 600 of 601 znodes: another client has created a child of /busy");
+            assertThat(client.getChildren("/busy", false)).containsExactly("new");
+        }
+    }
+
+    @Test
+    void refusalsAmongSiblingsAreNamed() throws Exception {
+        try (var session = session()) {
+            Subtrees.create(session.zooKeeper(), Subtrees.flat("/mixed", 20), new byte[1]);
+        }
+        cli().ok("create", "/mixed/7/kept");
+        cli().ok("acl", "/mixed/7", "--set", "world:anyone:cdwa", "-y");
+        assertThat(cli().start("du", "/mixed").exits(ExitCode.DENIED).out()).containsPattern("21 +20 B +/mixed\n");
+        assertThat(cli().ok("ls", "-l", "/mixed").out()).containsPattern("\n7 +\\(denied\\)\n8 +1 B ");
+        assertThat(cli().fails(ExitCode.DENIED, "delete", "-ry", "/mixed")).contains("nothing was deleted", "/mixed/7");
+
+        cli().ok("acl", "/mixed/7", "--set", "world:anyone:r", "-y");
+        assertThat(cli().fails(ExitCode.DENIED, "delete", "-ry", "/mixed"))
+                .contains("Stopped after 19 of 22 znodes", "/mixed/7/kept");
+    }
+
+    @Test
+    void subtreeCommandsWorkAtTheTopOfAChroot() {
+        List.of("/jail/a/x", "/jail/a/y", "/jail/b").forEach(path -> cli().ok("create", "-p", path));
+        Cli rooted = cli().env("QUORATE_SERVER", address() + "/jail");
+        assertThat(rooted.ok("tree", "-o", "json").out()).isEqualTo("[\"/\",\"/a\",\"/a/x\",\"/a/y\",\"/b\"]\n");
+        rooted.ok("delete", "-ry", "/a");
+        assertThat(cli().ok("ls", "/jail").out()).isEqualTo("b\n");
+    }
+
+    @Test
+    void znodeWithTheNameOfKeepersFlagsAnnouncesNoMultiRead() throws Exception {
+        cli().input(new byte[] {-1}).ok("create", "-p", "/keeper/feature_flags", "-f", "-");
+        cli().ok("create", "/keeper/other");
+        try {
+            var offered = new CompletableFuture<Boolean>();
+            try (var session = session()) {
+                ((MultiReadClient) session.zooKeeper()).askForMultiRead(offered::complete);
+                assertThat(offered.join()).isFalse();
+            }
+        } finally {
+            assertThat(cli().ok("delete", "-ry", "/keeper").out()).isEqualTo("Deleted 3 znodes\n");
+        }
+    }
+
+    @Test
+    void passwordInPlaceOfADigestIsRefused() {
+        cli().ok("create", "/hashed");
+        for (String line : List.of("acl /hashed -y --set=", "create /hashed/a --acl=")) {
+            assertThat(cli().fails(ExitCode.USAGE, (line + "digest:bob:secret:cdrwa").split(" ", 0)))
+                    .contains("USER:HASH, not a password")
+                    .doesNotContain("secret");
+        }
+        cli().ok("acl", "/hashed", "-y", "--set=digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=:cdrwa");
     }
 
     @Test
