@@ -236,7 +236,23 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         poller.track(id, observed.pods().values(), isSettled(step));
         EnsembleStatus status = report(ensemble, state, rollout, observed, outcome);
         forgetIfDeleted(ensemble, state, context);
-        boolean written = update(ensemble, status, context);
+        boolean written;
+        try {
+            written = update(ensemble, status, context);
+        } catch (KubernetesClientException e) {
+            if (!outcome.hasProgressed()) {
+                throw e;
+            }
+            // An exception would raise the framework's back-off, and delay each further step by up to 10 s.
+            LOG.warn(
+                    "{}/{}: Failed to write the status after a step: {}",
+                    observed.names().namespace(),
+                    observed.names().ensemble(),
+                    e.getMessage());
+            metrics.onReconciliationFailed();
+            state.backoff().recheckAfterNext();
+            return NextRound.afterCaches(delay);
+        }
         if (written) {
             noteOtherLease(ensemble, state.rival());
         }

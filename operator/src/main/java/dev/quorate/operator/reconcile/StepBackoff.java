@@ -10,9 +10,16 @@ import java.time.Duration;
 public final class StepBackoff {
     private static final Duration FIRST_DELAY = Duration.ofMillis(100);
     private static final Duration MAX_DELAY = Duration.ofSeconds(10);
+    private static final Duration RECHECK = Duration.ofSeconds(1);
 
     private String lastStep = "";
     private Duration delay = Duration.ZERO;
+    private boolean recheck;
+
+    /** Shortens the next long wait. A failed write may have stored a status that the next reconciliation does not see. */
+    void recheckAfterNext() {
+        recheck = true;
+    }
 
     /** Returns the delay until the next reconciliation. Waits and refusals keep theirs, because no event may end them. */
     Duration next(Outcome outcome) {
@@ -23,6 +30,11 @@ public final class StepBackoff {
                 ? Duration.ZERO
                 : Duration.ofMillis(Math.clamp(2 * delay.toMillis(), FIRST_DELAY.toMillis(), MAX_DELAY.toMillis()));
         lastStep = step;
-        return delay.compareTo(outcome.next()) > 0 ? delay : outcome.next();
+        Duration wanted = outcome.next();
+        if (recheck && wanted.compareTo(RECHECK) > 0) {
+            recheck = false;
+            wanted = RECHECK;
+        }
+        return delay.compareTo(wanted) > 0 ? delay : wanted;
     }
 }

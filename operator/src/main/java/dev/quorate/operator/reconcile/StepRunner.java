@@ -76,6 +76,11 @@ final class StepRunner {
             return new Outcome(decision, RESYNC, Optional.of(new Problem(Problem.Reason.StepFailed, message)), e);
         }
 
+        /** Returns whether the step has changed something, and none was refused. */
+        boolean hasProgressed() {
+            return next.equals(NEXT_STEP) && problem.isEmpty();
+        }
+
         boolean isIdle() {
             return decision.step() instanceof Step.Wait || decision.step() instanceof Step.Done;
         }

@@ -25,4 +25,13 @@ class StepBackoffTest {
                 .containsExactly(1L, 100L, 200L, 400L, 800L, 1600L, 3200L, 6400L, 10_000L, 10_000L);
         assertThat(delayMsAfterDeleting("zk-2")).isEqualTo(1);
     }
+
+    @Test
+    void firstLongWaitAfterAFailedStatusWriteIsShort() {
+        var idle = Outcome.of(new Decision(RuleName.REMOVE_ENDED_POD, new Step.Done()), Duration.ofSeconds(30));
+        backoff.recheckAfterNext();
+        assertThat(delayMsAfterDeleting("zk-1")).isEqualTo(1);
+        assertThat(backoff.next(idle)).hasSeconds(1);
+        assertThat(backoff.next(idle)).hasSeconds(30);
+    }
 }
