@@ -12,12 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the operator promptly takes a step that needs recent member statuses, although it rarely polls the members
- * of a settled ensemble. The step here is raising the feature level.
+ * Tests what the operator does while it lacks recent member statuses: between the rare polls of a settled ensemble, and
+ * before its first poll.
  */
 class SettledPollingTest {
     private static final Settings RARE_POLLS = new Settings(
@@ -43,5 +44,28 @@ class SettledPollingTest {
             await().atMost(BEFORE_THE_RESYNC)
                     .untilAsserted(() -> assertThat(cluster.members().level()).isEqualTo(ModelMembers.SUPPORTED_LEVEL));
         }
+    }
+
+    @Test
+    void restartedOperatorReadsANodeOnlyForItsZone(@TempDir Path folder) throws Exception {
+        var nodeReads = new AtomicInteger();
+        try (var cluster = ModelCluster.start(folder, "127.77.3");
+                var proxy = FaultInjectingProxy.open(cluster.url(), FaultInjectingProxy.Rules.open());
+                var connection = ModelCluster.connect(proxy.url())) {
+            cluster.finish(cluster::isSettled);
+            var service = cluster.client().services().withName("zk-client");
+            service.delete();
+            proxy.delayCalls(call -> {
+                if (call.getRequestURI().getPath().startsWith("/api/v1/nodes")) {
+                    nodeReads.incrementAndGet();
+                }
+                return Duration.ZERO;
+            });
+
+            try (var _ = Operator.start(connection, ModelCluster.SETTINGS, lost -> {})) {
+                await().atMost(ModelCluster.SETTLED_WITHIN).until(() -> service.get() != null);
+            }
+        }
+        assertThat(nodeReads).hasValue(1);
     }
 }

@@ -84,7 +84,8 @@ final class EnsembleObserver {
         this.clockMs = clockMs;
     }
 
-    ObservedState observe(Ensemble ensemble, EnsembleState state, RolloutFollower rollout) {
+    /** @param polled false before the members' first reports. If there are Pods, no step may be planned from that view */
+    ObservedState observe(Ensemble ensemble, EnsembleState state, RolloutFollower rollout, boolean polled) {
         var names = new ResourceNames(
                 ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
         var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid(), CommonMetadata.of(ensemble.getSpec()));
@@ -126,7 +127,7 @@ final class EnsembleObserver {
                         PlanningInputs.NONE)
                 .with(defaults);
         return identity.map(known -> withNodesUnfitForLeader(
-                        complete(partial, ensemble, state.secrets(), known)
+                        complete(partial, ensemble, state.secrets(), known, polled)
                                 .with(planningInputs(partial, ensemble, state.timers(), known)),
                         known))
                 .orElse(partial);
@@ -226,14 +227,14 @@ final class EnsembleObserver {
 
     /** Adds the state that can be looked up only once the cluster identity is known. */
     private ObservedState complete(
-            ObservedState observed, Ensemble ensemble, SecretCache secrets, ClusterIdentity identity) {
+            ObservedState observed, Ensemble ensemble, SecretCache secrets, ClusterIdentity identity, boolean polled) {
         Membership membership = Membership.of(observed, identity);
         boolean missing = membership.running().stream()
                         .anyMatch(
                                 id -> !hasPod(observed, id) || !observed.pvcs().containsKey(id))
                 || (!membership.known() && observed.isBootstrapped());
         SortedMap<Integer, ObservedPvc> pvcs =
-                missing || isPvcDeletionPending(observed) ? withNodeStates(observed) : observed.pvcs();
+                missing || isPvcDeletionPending(observed) ? withNodeStates(observed, polled) : observed.pvcs();
         return observed.withPvcs(pvcs).withObjects(objects(observed, ensemble, secrets, identity));
     }
 
@@ -295,12 +296,14 @@ final class EnsembleObserver {
                 warnings.addTo(observed, ensemble.getMetadata().getNamespace(), nowMs));
     }
 
-    /** Adds the node state to the PVCs of members that have no fresh report. */
-    private SortedMap<Integer, ObservedPvc> withNodeStates(ObservedState observed) {
+    /** Adds the node state to the PVCs of members that have no fresh report, unless their first poll is still due. */
+    private SortedMap<Integer, ObservedPvc> withNodeStates(ObservedState observed, boolean polled) {
         var pvcs = new TreeMap<>(observed.pvcs());
         pvcs.replaceAll((id, pvc) -> {
             String node = pvc.host().node();
-            return node == null || observed.report(id).isPresent()
+            return node == null
+                            || observed.report(id).isPresent()
+                            || (!polled && observed.pods().containsKey(id))
                     ? pvc
                     : pvc.with(new ObservedPvc.Host(node, nodes.state(node, volume(observed.names(), pvc))));
         });

@@ -209,7 +209,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         var id = ResourceID.fromResource(ensemble);
         boolean polled = poller.hasInitialReports(id);
         var rollout = new RolloutFollower(fleet, ensemble);
-        ObservedState observed = observe(ensemble, state, rollout);
+        ObservedState observed = observe(ensemble, state, rollout, polled);
         state.admin().update(observed);
         var check = new ViewCheck(client, ensemble, observed, rollout::isCurrent);
         boolean awaitsLabels = awaitsLabels(observed, state);
@@ -289,8 +289,9 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         return Objects.requireNonNull(observer, "Event sources are not prepared");
     }
 
-    private ObservedState observe(Ensemble ensemble, EnsembleState state, RolloutFollower rollout) {
-        ObservedState found = state.optionalObjects().addTo(observer().observe(ensemble, state, rollout), ensemble);
+    private ObservedState observe(Ensemble ensemble, EnsembleState state, RolloutFollower rollout, boolean polled) {
+        ObservedState found =
+                state.optionalObjects().addTo(observer().observe(ensemble, state, rollout, polled), ensemble);
         ObservedState allowed =
                 rollout.constrain(found.with(access.ofMembers(ensemble.getSpec(), found)), levelBackups);
         return observer()
