@@ -113,7 +113,9 @@ record Product(
             List.of(8081),
             List.of("java.net.http"),
             // The operator is mostly idle, and the C2 compiler would use more memory than its work does.
-            List.of("-XX:MaxRAMPercentage=40", SERIAL_BY_DEFAULT, "-XX:TieredStopAtLevel=1"),
+            // 300 Ensembles with TLS need about 150 MiB, and the default ratio leaves the old generation 136 of 512
+            // MiB.
+            List.of("-XX:MaxRAMPercentage=40", "-XX:NewRatio=5", SERIAL_BY_DEFAULT, "-XX:TieredStopAtLevel=1"),
             List.of(),
             false);
 

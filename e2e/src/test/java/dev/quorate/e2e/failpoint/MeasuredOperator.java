@@ -34,7 +34,11 @@ public final class MeasuredOperator implements AutoCloseable {
                 Jvm.running(Tether.class.getName(), MeasuredOperator.class.getName(), kubeconfig.toString());
         command.addAll(
                 1,
-                List.of("-XX:MaxRAM=" + MEMORY_LIMIT_BYTES, "-XX:MaxRAMPercentage=40", "-XX:+ExitOnOutOfMemoryError"));
+                List.of(
+                        "-XX:MaxRAM=" + MEMORY_LIMIT_BYTES,
+                        "-XX:MaxRAMPercentage=40",
+                        "-XX:NewRatio=5",
+                        "-XX:+ExitOnOutOfMemoryError"));
         process = new ChildProcess(new ProcessBuilder(command), log);
     }
 
