@@ -43,12 +43,23 @@ def test_unlisted_page_fails(tmp_path: Path) -> None:
         build_page(tmp_path, "[New](new.md)")
 
 
-def test_readme_lists_the_pages_of_its_folder(tmp_path: Path) -> None:
-    more = {"more/README.md": "[`One`](one.md) [Back](../first.md)", "more/one.md": ""}
-    write(tmp_path / "docs", {"README.md": INDEX + "| | [More](more) |\n", "first.md": "", **more})
+def test_navigation_follows_the_table(tmp_path: Path) -> None:
+    index = INDEX + "| | [`More`](more) |\n| **End** | [Last](last.md) |\n"
+    write(tmp_path / "docs", {"README.md": index, "first.md": "", "more/README.md": "", "last.md": ""})
     assert navigation(tmp_path)[1:] == [
-        {"Start": [{"First": "first.md"}, {"More": [{"More": "more/README.md"}, {"One": "more/one.md"}]}]}
+        {"Start": [{"First": "first.md"}, {"More": "more/README.md"}]},
+        {"End": [{"Last": "last.md"}]},
     ]
+
+
+def test_explicit_anchors_can_be_linked(tmp_path: Path) -> None:
+    names = ["above", "beside", "in-heading", "in-text", "in-cell"]
+    above, beside, in_heading, in_text, in_cell = (f'<a id="{name}"></a>' for name in names)
+    links = " ".join(f"[link](first.md#{name}) [link](#{name})" for name in [*names, "one", "two"])
+    text = f"{above}{beside}\n\n## One\n\n## {in_heading}Two\n\n{in_text}{links}\n\n| A |\n|---|\n| {in_cell}b |"
+    html = build_page(tmp_path, text)
+    for name in names:
+        assert f'id="{name}"' in html
 
 
 def test_linked_files_outside_the_manual_become_pages(tmp_path: Path) -> None:

@@ -122,3 +122,7 @@ def test_no_page_overflows_a_laptop(page: Page) -> None:
 def test_link_of_an_alert_leads_to_its_runbook(page: Page) -> None:
     page.goto("operate/runbooks.md#quorateslowdisk", wait_until="commit")
     expect(page.locator("#quorateslowdisk")).to_be_in_viewport()
+    alerts = re.findall(r"alert: (\w+)", (ROOT / "charts/quorate-operator/files/alerts.yaml").read_text())
+    assert alerts
+    for alert in alerts:
+        expect(page.locator(f"#{alert.lower()}")).to_be_attached()

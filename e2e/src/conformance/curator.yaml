@@ -1,4 +1,4 @@
-# The tests of Curator's client, framework and recipes. See docs/internals/conformance.md.
+# The tests of Curator's client, framework and recipes. See docs/internals/testing.md#conformance.
 name: curator
 runner: JUNIT
 prefix: org.apache.curator

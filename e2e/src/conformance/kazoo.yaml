@@ -1,4 +1,4 @@
-# The tests of kazoo, which run against three servers. See docs/internals/conformance.md.
+# The tests of kazoo, which run against three servers. See docs/internals/testing.md#conformance.
 name: kazoo
 runner: PYTEST
 prefix: kazoo.tests

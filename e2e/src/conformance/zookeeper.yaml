@@ -1,4 +1,4 @@
-# The tests of ZooKeeper's Java client. See docs/internals/conformance.md.
+# The tests of ZooKeeper's Java client. See docs/internals/testing.md#conformance.
 name: zookeeper
 runner: JUNIT
 prefix: org.apache.zookeeper

@@ -12,7 +12,7 @@ read_loop = Connection.read_loop
 
 
 async def read_until_closed(self: Connection) -> None:
-    """The workaround of docs/reference/client-libraries.md. Without it, aiozk ignores a closed connection."""
+    """The workaround of docs/get-started/clients.md. Without it, aiozk ignores a closed connection."""
     await read_loop(self)
     self.closing = True
     self.abort()

@@ -36,6 +36,18 @@ class AlertsTest {
     private static final Path TESTS = Path.of("src", "test", "promtool", "alerts_test.yaml");
 
     private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
+    private static final Path RUNBOOKS = Path.of("..", "docs", "operate", "runbooks.md");
+
+    /** The alerts of 0.8.0, without their prefix. Installed copies link to these headings even if an alert is removed. */
+    private static final String RELEASED_ALERTS = """
+            AtLimit BackupPruneFailed BackupTooOld CertificateExpiring CertificateReloadFailed ClosedToClients
+            Degraded DiskShort ElectionsRepeat HeapShort MajorityInOneZone MajorityOnOneNode MemberExcluded
+            MemberNotInSync MemberUnreachable NearLimit NoQuorum NoSpareVoter NotReady OperatorAway ReconcileFails
+            RolloutHalted SeparateTrees ServerLinesNotApplied SlowDisk SlowLink StepFails StepStands TenantAtLimit
+            TenantNamespaceUnreadable TenantNearLimit TreeFull TreeNearLimit TreesDiffer TwinMember Unavailable
+            WritesRefused WrongCluster
+            """;
+
     private static final Set<String> KEYWORDS = Set.of("and", "sum", "max", "min", "unless", "absent");
 
     @Test
@@ -109,7 +121,7 @@ class AlertsTest {
 
     @Test
     void everyAlertLinksToItsRunbook() throws IOException {
-        var runbooks = Files.readAllLines(Path.of("..", "docs", "operate", "runbooks.md"));
+        var runbooks = Files.readAllLines(RUNBOOKS);
         for (var docsUrl : List.of("https://example.com/manual", "https://example.com/manual/")) {
             var alerts = renderedAlerts(docsUrl);
             assertThat(alerts).isNotEmpty().allSatisfy(alert -> {
@@ -118,27 +130,35 @@ class AlertsTest {
                         .isEqualTo("https://example.com/manual/operate/runbooks.md#" + anchor);
             });
             assertThat(runbooks)
-                    .filteredOn(line -> line.startsWith("## "))
+                    .filteredOn(line -> line.startsWith("### Quorate"))
                     .containsExactlyInAnyOrderElementsOf(alerts.stream()
-                            .map(alert -> "## " + alert.get("alert").asText())
+                            .map(alert -> "### " + alert.get("alert").asText())
                             .toList());
         }
     }
 
     @Test
-    void everyProblemHasAnAlertAndARowInTheReference() throws IOException {
+    void installedAlertsOfTheLastReleaseReachTheirRunbooks() throws IOException {
+        assertThat(Files.readAllLines(RUNBOOKS))
+                .containsAll(Stream.of(RELEASED_ALERTS.strip().split("\\s+"))
+                        .map(name -> "### Quorate" + name)
+                        .toList());
+    }
+
+    @Test
+    void everyProblemHasAnAlertAndTheRunbooksGiveItsSeverity() throws IOException {
         var severities = renderedAlerts("https://example.com").stream()
                 .collect(Collectors.toMap(
                         alert -> alert.get("alert").asText(),
                         alert -> alert.at("/labels/severity").asText()));
-        var reference = Files.readString(Path.of("..", "docs", "reference", "problems.md"));
+        var runbooks = Files.readString(RUNBOOKS);
         for (Problem.Code code : Problem.Code.values()) {
             String severity = code.severity().text();
             assertThat(severities)
                     .containsEntry("Quorate" + code, code == Problem.Code.MajorityInOneZone ? "info" : severity);
-            assertThat(reference).contains("| `" + code + "` | " + severity + " |");
         }
-        assertThat(Limit.values()).allSatisfy(limit -> assertThat(reference).contains("`" + limit.id() + "`"));
+        severities.forEach((alert, severity) -> assertThat(runbooks).contains(severity + " alert `" + alert + "`"));
+        assertThat(Limit.values()).allSatisfy(limit -> assertThat(runbooks).contains("`" + limit.id() + "`"));
     }
 
     @Test

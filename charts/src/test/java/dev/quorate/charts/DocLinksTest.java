@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the links in the repository's Markdown files, and the pages that all its files cite by path. */
+/** Checks the links in the repository's Markdown files, and the pages and sections that its files cite. */
 class DocLinksTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", "node_modules", ".git", ".idea");
@@ -29,6 +29,12 @@ class DocLinksTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+)$");
     /** A path from the repository's root to a page. The lookbehind excludes URLs of other projects' pages. */
     private static final Pattern CITATION = Pattern.compile("(?<!\\w/)\\bdocs/[\\w/.-]+\\.md(?:#[\\w-]+)?");
+
+    private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
+    private static final Pattern RUNBOOK = Pattern.compile("runbook (Quorate\\w+)");
+    /** A quoted heading in a Java string, and where the message says that it is. */
+    private static final Pattern SECTION =
+            Pattern.compile("\\\\\"([^\"]+)\\\\\" in (?:the manual|(docs/[\\w/-]+\\.md))");
 
     @Test
     void relativeLinksAndAnchorsResolve() throws IOException {
@@ -59,6 +65,30 @@ class DocLinksTest {
         }
         assertThat(cited).isNotEmpty();
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void sectionsThatMessagesNameExist() throws IOException {
+        var manual = new HashSet<String>();
+        for (var page : files(ROOT.resolve("docs"))) {
+            if (page.toString().endsWith(".md")) {
+                anchors(page).forEach(anchor -> manual.addAll(List.of(anchor, ROOT.relativize(page) + "#" + anchor)));
+            }
+        }
+        var cited = new ArrayList<String>();
+        for (var file : files(ROOT)) {
+            if (file.toString().matches(".*/src/main/.*\\.java")) {
+                var source = CONCATENATION.matcher(Files.readString(file)).replaceAll("");
+                for (var name : RUNBOOK.matcher(source).results().toList()) {
+                    cited.add("docs/operate/runbooks.md#" + slug(name.group(1)));
+                }
+                for (var name : SECTION.matcher(source).results().toList()) {
+                    cited.add((name.group(2) == null ? "" : name.group(2) + "#") + slug(name.group(1)));
+                }
+            }
+        }
+        assertThat(cited).contains("docs/operate/runbooks.md#quoratetreesdiffer", "replace-a-lost-secret");
+        assertThat(cited).filteredOn(section -> !manual.contains(section)).isEmpty();
     }
 
     @Test
@@ -102,17 +132,20 @@ class DocLinksTest {
         var anchors = new HashSet<String>();
         var headings = HEADING.matcher(prose(page));
         while (headings.find()) {
-            var slug = headings.group(1)
-                    .strip()
-                    .toLowerCase(Locale.ROOT)
-                    .replaceAll("[^\\p{L}\\p{N}_ -]", "")
-                    .replace(' ', '-');
+            var slug = slug(headings.group(1));
             var anchor = slug;
             for (int repeat = 1; !anchors.add(anchor); repeat++) {
                 anchor = slug + "-" + repeat;
             }
         }
         return anchors;
+    }
+
+    private static String slug(String heading) {
+        return heading.strip()
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^\\p{L}\\p{N}_ -]", "")
+                .replace(' ', '-');
     }
 
     private static String prose(Path page) throws IOException {

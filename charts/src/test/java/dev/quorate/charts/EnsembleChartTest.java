@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Renders the chart for an Ensemble, alone and as the dependency that the manual describes. */
 class EnsembleChartTest {
-    private static final Path PAGE = Path.of("..", "docs", "get-started", "ensemble-chart.md");
+    private static final Path PAGE = Path.of("..", "docs", "get-started", "install.md");
     private static final YAMLMapper YAML = new YAMLMapper();
 
     @TempDir
@@ -35,7 +35,7 @@ class EnsembleChartTest {
     @BeforeEach
     void writeParentFromTheManual() throws IOException {
         List<String> blocks = Pattern.compile("(?s)```yaml\n(.*?)```")
-                .matcher(Files.readString(PAGE))
+                .matcher(Files.readString(PAGE).split("# As a dependency\n", -1)[1])
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +29,8 @@ import org.junit.jupiter.api.Test;
 class ReferencePageTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "custom-resources.md");
 
+    private static final String MARKER = "\n<!-- ReferencePageTest generates this page up to here. -->\n";
+
     /** Fields from the Pod API. The page leaves their subfields to the Kubernetes documentation. */
     private static final Set<String> POD_API_FIELDS =
             Set.of("affinity", "tolerations", "topologySpreadConstraints", "imagePullSecrets", "securityContext");
@@ -37,40 +38,40 @@ class ReferencePageTest {
     /** A longer description continues in a note below its table. */
     private static final int LONGEST_CELL = 200;
 
-    /** Fields whose details a guide gives, in docs/operate. Their rows link to it after their first sentence. */
+    /** Fields whose details a guide gives. Their rows link to it after their first sentence. */
     private static final Map<String, String> GUIDES = Map.ofEntries(
-            Map.entry("auth", "authentication.md"),
-            Map.entry("auth.superUserSecret", "authentication.md"),
-            Map.entry("auth.usersSecret", "authentication.md"),
-            Map.entry("backup", "kubernetes-backups.md"),
-            Map.entry("backup.keep", "kubernetes-backups.md"),
-            Map.entry("conditions", "../reference/conditions.md"),
-            Map.entry("config", "customize.md#server-settings"),
-            Map.entry("deadlineSeconds", "fleet-upgrades.md#ensembles-that-cannot-be-updated"),
-            Map.entry("deletionPolicy", "kubernetes-tenants.md#delete-a-tenant"),
-            Map.entry("heal.replaceAfterSeconds", "replace-a-member.md#replace-lost-members-automatically"),
-            Map.entry("hibernated", "scale-and-restart.md#hibernate"),
-            Map.entry("jvm.heapPercent", "sizing.md#memory"),
-            Map.entry("levelSettleSeconds", "upgrade.md#feature-levels"),
-            Map.entry("networkPolicy.admin", "network-policy.md"),
-            Map.entry("networkPolicy.clients", "network-policy.md"),
-            Map.entry("preferredLeaderZones", "zones.md#prefer-a-zone-for-the-leader"),
-            Map.entry("readyTimeoutSeconds", "scale-and-restart.md#rolling-update"),
-            Map.entry("rebalanceClients", "rebalance-clients.md"),
-            Map.entry("recovery.lostMembers", "disaster-recovery.md#a-majority-of-the-voters-is-lost"),
-            Map.entry("replicas", "../concepts/parts.md#members"),
-            Map.entry("retries", "fleet-upgrades.md#approve-pause-and-skip"),
-            Map.entry("services.client.trafficDistribution", "zones.md#keep-clients-in-their-zone"),
-            Map.entry("skip", "fleet-upgrades.md#approve-pause-and-skip"),
-            Map.entry("storage.claimPolicy", "storage.md#keep-or-delete-pvcs"),
-            Map.entry("storage.log", "storage.md#put-the-log-on-its-own-volume"),
-            Map.entry("tenants.namespaceSelector", "kubernetes-tenants.md#choose-namespaces-by-label"),
-            Map.entry("tenants.namespaces", "kubernetes-tenants.md"),
-            Map.entry("tls", "kubernetes-tls.md"),
-            Map.entry("tls.caOverlapSeconds", "kubernetes-tls.md#renew-the-certificate-or-rotate-the-ca"),
-            Map.entry("tls.certificate", "kubernetes-tls.md#renew-the-certificate-or-rotate-the-ca"),
-            Map.entry("tls.clients", "kubernetes-tls.md#switch-tls-on-or-off"),
-            Map.entry("tls.peers", "kubernetes-tls.md#switch-tls-on-or-off"));
+            Map.entry("auth", "operate/authentication.md"),
+            Map.entry("auth.superUserSecret", "operate/authentication.md"),
+            Map.entry("auth.usersSecret", "operate/authentication.md"),
+            Map.entry("backup", "operate/backup-restore.md#back-up-on-kubernetes"),
+            Map.entry("backup.keep", "operate/backup-restore.md#back-up-on-kubernetes"),
+            Map.entry("conditions", "operate/runbooks.md#conditions"),
+            Map.entry("config", "operate/customize.md#server-settings"),
+            Map.entry("deadlineSeconds", "operate/upgrade.md#ensembles-that-cannot-be-updated"),
+            Map.entry("deletionPolicy", "operate/tenants.md#delete-a-tenant"),
+            Map.entry("heal.replaceAfterSeconds", "operate/scale-and-restart.md#replace-lost-members-automatically"),
+            Map.entry("hibernated", "operate/scale-and-restart.md#hibernate"),
+            Map.entry("jvm.heapPercent", "operate/sizing.md#memory"),
+            Map.entry("levelSettleSeconds", "operate/upgrade.md#feature-levels"),
+            Map.entry("networkPolicy.admin", "operate/security.md#restrict-the-network"),
+            Map.entry("networkPolicy.clients", "operate/security.md#restrict-the-network"),
+            Map.entry("preferredLeaderZones", "operate/placement.md#prefer-a-zone-for-the-leader"),
+            Map.entry("readyTimeoutSeconds", "operate/scale-and-restart.md#rolling-update"),
+            Map.entry("rebalanceClients", "operate/scale-and-restart.md#rebalance-clients"),
+            Map.entry("recovery.lostMembers", "operate/disaster-recovery.md#a-majority-of-the-voters-is-lost"),
+            Map.entry("replicas", "concepts/parts.md#members"),
+            Map.entry("retries", "operate/upgrade.md#approve-pause-and-skip"),
+            Map.entry("services.client.trafficDistribution", "operate/placement.md#keep-clients-in-their-zone"),
+            Map.entry("skip", "operate/upgrade.md#approve-pause-and-skip"),
+            Map.entry("storage.claimPolicy", "operate/storage.md#keep-or-delete-pvcs"),
+            Map.entry("storage.log", "operate/storage.md#put-the-log-on-its-own-volume"),
+            Map.entry("tenants.namespaceSelector", "operate/tenants.md#choose-namespaces-by-label"),
+            Map.entry("tenants.namespaces", "operate/tenants.md#on-kubernetes"),
+            Map.entry("tls", "operate/tls.md#on-kubernetes"),
+            Map.entry("tls.caOverlapSeconds", "operate/tls.md#renew-the-certificate-or-rotate-the-ca"),
+            Map.entry("tls.certificate", "operate/tls.md#renew-the-certificate-or-rotate-the-ca"),
+            Map.entry("tls.clients", "operate/tls.md#switch-tls-on-or-off"),
+            Map.entry("tls.peers", "operate/tls.md#switch-tls-on-or-off"));
 
     /** Validation messages that only repeat what a field's row says: that it is a name or a quantity. */
     private static final Pattern ONLY_THE_FORMAT = Pattern.compile(
@@ -81,18 +82,21 @@ class ReferencePageTest {
 
     @Test
     void pageMatchesTheCrd() throws IOException {
+        String committed = Files.readString(PAGE);
         String page = """
                 # Custom resources
 
                 [Ensemble](#ensemble), [EnsembleBackup](#ensemblebackup), [EnsembleRollout](#ensemblerollout) and
-                [EnsembleTenant](#ensembletenant) have the API version `%s/%s`. This page is generated from their CRDs.
+                [EnsembleTenant](#ensembletenant) have the API version `%s/%s`. The tables of fields are generated from their CRDs.
                 `kubectl explain ens.spec` shows the full descriptions. Conditions have the standard fields of Kubernetes.
                 Each object has a section, to which its type links. Objects with the same fields share one.
+                The page ends with the [Pods, Services and other objects](#the-objects-of-an-ensemble) that the operator creates.
                 """.formatted(Ensemble.GROUP, Ensemble.VERSION)
                 + ensemble()
                 + other(DefinitionGenerator.generateBackup())
                 + other(DefinitionGenerator.generateRollout())
-                + other(DefinitionGenerator.generateTenant());
+                + other(DefinitionGenerator.generateTenant())
+                + committed.substring(committed.indexOf(MARKER));
         if (Boolean.getBoolean("quorate.update")) {
             Files.writeString(PAGE, page, StandardCharsets.UTF_8);
         }
@@ -143,8 +147,7 @@ class ReferencePageTest {
             String text = schema.getDescription().replaceFirst(" Default: \\S+$", "");
             List<String> parts = List.of(text.split("(?<=\\.) (?=[A-Z])", 2));
             if (parts.size() > 1 && GUIDES.containsKey(path)) {
-                URI guide = URI.create("../operate/").resolve(GUIDES.get(path));
-                return List.of(parts.getFirst() + " [Details](" + guide + ").");
+                return List.of(parts.getFirst() + " [Details](../" + GUIDES.get(path) + ").");
             }
             return text.length() <= LONGEST_CELL ? List.of(text) : parts;
         }

@@ -56,7 +56,7 @@ class ImportIntoKubernetesTest extends ClusterTestBase {
 
         try (var s3 = new TestS3(folder, gateway.orElseThrow(), null)) {
             var shell = new NamespaceShell(namespace, folder);
-            for (String block : ManualPage.blocks("get-started/import-into-kubernetes.md", "Move", "sh")) {
+            for (String block : ManualPage.blocks("get-started/import-from-files.md", "Into Kubernetes", "sh")) {
                 long startNs = System.nanoTime();
                 String output = shell.run(forThisMachine(block, s3));
                 System.out.printf("%s%nThis step took %.1f s%n", output, (System.nanoTime() - startNs) / 1e9);

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PlanTest {
     private static final Duration LIMIT = Duration.ofMinutes(8);
     private static final ObjectMapper YAML = new YAMLMapper();
-    private static final Path MANUAL = Path.of("../docs/operate/plan-a-change.md");
+    private static final Path MANUAL = Path.of("../docs/operate/gitops.md");
     private static final String PASSWORD = "hunter2";
 
     private final Path folder;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @EnabledIfSystemProperty(named = "quorate.cluster", matches = "kubernetes")
 class ProductionChecklistTest {
-    private static final String BACKUPS = "operate/kubernetes-backups.md";
+    private static final String BACKUPS = "operate/backup-restore.md";
     private static final String MANIFEST = "docs/examples/production.yaml";
     private static final String CHECK = "docs/examples/production-check.yaml";
     private static final String PRIORITY_CLASS = "docs/examples/priority-class.yaml";
@@ -63,7 +63,7 @@ class ProductionChecklistTest {
 
     @Test
     void checklistEndsWithAClientABackupAndAlerts() throws Exception {
-        List<String> steps = ManualPage.blocks("operate/production-checklist.md", "Production checklist", "sh");
+        List<String> steps = ManualPage.blocks("operate/production-checklist.md", "1. Install the operator", "sh");
         assertThat(steps).hasSize(4);
         try (var s3 = new TestS3(folder, nodes.gateway().orElseThrow(), null)) {
             copyExamples(s3);

@@ -241,7 +241,7 @@ class RestoreDrillTest extends ClusterTestBase {
             String pvc = "data-" + member;
             Files.writeString(folder.resolve(pvc + ".json"), Serialization.asJson(snapshot.pvc(pvc)));
             snapshot.provision(drill, pvc);
-            shell(drill, commands("volume-snapshots.md", "jq ").replace("data-zk-1", pvc));
+            shell(drill, commands("backup-restore.md", "jq ").replace("data-zk-1", pvc));
         }
         snapshot.restore(
                 drill,

@@ -70,8 +70,7 @@ final class MemberProblems {
                     Code.MemberExcluded,
                     member.id(),
                     member.name() + " is excluded from the quorum: " + vitals.exclusion(),
-                    "Stop no other voter meanwhile. See 'A member is excluded from the quorum' in the troubleshooting"
-                            + " guide."));
+                    "Stop no other voter meanwhile. See the runbook QuorateMemberExcluded."));
         } else if (answer.lag() != null) {
             problems.add(new Problem(
                     Code.MemberNotInSync,

@@ -26,8 +26,8 @@ class AiozkWorkaroundTest {
     @Test
     void clientResumesItsSessionAfterARestart(@TempDir Path folder) throws Exception {
         Path python = PythonEnvironment.install("aiozk", "aiozk==0.32.0");
-        String workaround = ManualPage.blocks("reference/client-libraries.md", "aiozk", "python")
-                .getFirst();
+        String workaround =
+                ManualPage.blocks("get-started/clients.md", "aiozk", "python").getFirst();
         Path program = Files.writeString(folder.resolve("check.py"), workaround + Files.readString(PROGRAM));
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve("ensemble"), 1)
                 .with(Map.of("maxSessionTimeout", String.valueOf(SESSION_TIMEOUT.toMillis())));

@@ -144,7 +144,7 @@ class DisputedTreeTest {
         makeLeader(right);
         corrupt(wrong);
         awaitVerdict(List.of(3), List.of(3), away, right, wrong);
-        String page = "operate/differing-trees.md";
+        String page = "operate/disaster-recovery.md";
         List<String> commands = ManualPage.commands(page, "1. Read the verdict");
         int stop = commands.indexOf("systemctl stop quorate");
         int start = commands.indexOf("systemctl start quorate");

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The kinds of faults in which Quorate may be worse than a reference, and by how much. The table in
- * {@code docs/internals/rig.md} has a row with the reason for each. An entry never names a seed.
+ * {@code docs/internals/testing.md#the-network-rig} has a row with the reason for each. An entry never names a seed.
  */
 enum AcceptedDifference {
     OVERLOADED_LEADER_LINKS(Reference.ZOOKEEPER) {

@@ -95,7 +95,7 @@ final class FixedScenarios {
             case "cut-off-follower" -> cutOffInTwoSteps(1);
             default ->
                 throw new IllegalArgumentException(
-                        "No scenario is named " + name + ". docs/internals/rig.md lists them");
+                        "No scenario is named " + name + ". docs/internals/testing.md#the-network-rig lists them");
         };
     }
 

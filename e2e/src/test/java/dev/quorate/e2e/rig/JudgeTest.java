@@ -270,7 +270,8 @@ class JudgeTest {
 
     @Test
     void manualGivesTheReasonForEachAcceptedDifference() throws Exception {
-        String section = Files.readString(Path.of("../docs/internals/rig.md")).split("### Where Quorate is worse")[1];
+        String manual = Files.readString(Path.of("../docs/internals/testing.md"));
+        String section = manual.split("### Where Quorate is worse")[1].split("\n#")[0];
         assertThat(Pattern.compile("(?m)^[|] `([A-Z_]+)`")
                         .matcher(section)
                         .results()

@@ -26,7 +26,8 @@ final class RigOptions {
 
     @Parameters(
             paramLabel = "SCENARIO",
-            description = "Seeds, as in clients-7 or members-1..40, or a name from docs/internals/rig.md.")
+            description =
+                    "Seeds, as in clients-7 or members-1..40, or a name from docs/internals/testing.md#the-network-rig.")
     List<String> names = new ArrayList<>();
 
     @Option(

@@ -131,7 +131,7 @@ public final class Settings {
             "quorate.slowClientTimeoutMs",
             integer(100, 3_600_000, "ms"),
             "15000",
-            "Time after which a [stalled client](flow-control.md) is disconnected. If unset, that is its session "
+            "Time after which a [stalled client](limits.md#flow-control) is disconnected. If unset, that is its session "
                     + "timeout, or 15 s for the answer to a four-letter word.");
     public static final Setting<Integer> CLIENT_QUEUE_LIMIT = define(
             "quorate.clientQueueLimit",
@@ -148,7 +148,7 @@ public final class Settings {
             number(1 << 20, 1L << 40, "bytes"),
             128L << 20,
             "Unread replies of all clients. Above the limit they use free heap, and then large replies wait. It also "
-                    + "limits [watch events and send buffers](flow-control.md). "
+                    + "limits [watch events and send buffers](limits.md#flow-control). "
                     + FROM_BUDGET);
     public static final Setting<Integer> REPLY_BYTES = define(
             "quorate.replyBytesLimit",
@@ -187,7 +187,7 @@ public final class Settings {
                     "up to 63 letters, digits, dots, dashes and underscores",
                     text -> text.matches("[-A-Za-z0-9_.]{0,63}") ? text : null),
             "",
-            "This member's [availability zone](../operate/zones.md). The operator sets it.",
+            "This member's [availability zone](../operate/placement.md#see-each-members-zone). The operator sets it.",
             LIVE);
     public static final Setting<Long> SNAP_SIZE_LIMIT_KB = define(
             "snapSizeLimitInKb",
@@ -210,7 +210,7 @@ public final class Settings {
             integer(1, Integer.MAX_VALUE, "znodes"),
             "10000",
             "Maximum rate at which the leader deletes empty containers and expired TTL znodes, which"
-                    + " [share it](ttl-and-quotas.md#the-rate-of-deletes).");
+                    + " [share it](compatibility.md#the-rate-of-deletes).");
     public static final Setting<Long> CONTAINER_MAX_NEVER_USED_MS = define(
             "znode.container.maxNeverUsedIntervalMs",
             number(0, Long.MAX_VALUE, "ms"),

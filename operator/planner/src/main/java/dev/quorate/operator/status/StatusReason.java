@@ -2,7 +2,7 @@ package dev.quorate.operator.status;
 
 /**
  * The condition reasons that come from neither a problem nor a step. The constant names are the released strings and
- * must not change. docs/reference/conditions.md describes each one.
+ * must not change. docs/operate/runbooks.md describes each one.
  */
 public enum StatusReason {
     QuorumServes,

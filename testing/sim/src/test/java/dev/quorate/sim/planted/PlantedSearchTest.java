@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 @Execution(ExecutionMode.CONCURRENT)
 class PlantedSearchTest {
     private static final Path PLANTED = Path.of("src", "test", "resources", "planted");
-    private static final Path MANUAL = Path.of("../..", "docs", "internals", "search.md");
+    private static final Path MANUAL = Path.of("../..", "docs", "internals", "testing.md");
 
     @ParameterizedTest
     @CsvFileSource(resources = "/planted/search.csv")

@@ -107,7 +107,7 @@ class ExploreTest {
 
     @Test
     void manualStatesTheBoundsOfEveryScenario() throws IOException {
-        List<String> manual = Files.readAllLines(Path.of("../..", "docs", "internals", "search.md"));
+        List<String> manual = Files.readAllLines(Path.of("../..", "docs", "internals", "testing.md"));
         for (Scenario scenario : Scenarios.ALL) {
             assertThat(manual)
                     .as(scenario.name())
