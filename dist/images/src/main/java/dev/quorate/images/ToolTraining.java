@@ -59,6 +59,8 @@ record ToolTraining(Program server, Program tool) {
             command.environment().put("QUORATE_SERVER", member.clientAddress());
             command.environment().put("QUORATE_ENDPOINTS", member.adminAddress());
             command.environment().put("QUORATE_TOKEN", TrainingMember.TOKEN);
+            // On an overloaded build machine, a recording JVM exceeds the default.
+            command.environment().put("QUORATE_TIMEOUT", "60s");
             command.environment().put("KUBECONFIG", kubernetes.kubeconfig().toString());
             new TrainingProcess(command, work.resolve("log")).awaitSuccess();
         }
