@@ -2,40 +2,39 @@ package dev.quorate.cli.backup.restore;
 
 import dev.quorate.cli.backup.restore.RestorePlan.Creation;
 import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
+import dev.quorate.cli.connect.MultiReadClient;
+import dev.quorate.cli.znode.BatchedWrites;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
 import dev.quorate.ensemble.tree.model.Acl;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the server whether it would refuse a plan's writes. Only the server knows the session's identities, the quotas
  * and the enabled features. Each request names a wrong version, which is checked last, so none takes effect.
  */
 final class Rehearsal {
-    private static final int WRONG_VERSION = -2;
     private static final byte[] NO_DATA = {};
 
     private final ZooKeeper client;
-    private final Pipeline pipeline = new Pipeline();
+    private final BatchedWrites writes;
+    private final Pipeline acls = new Pipeline();
 
     /** Znodes of the same shape are refused alike, wherever they are. */
     private record Shape(List<Acl> acl, CreateMode mode, boolean hasChildren) {}
 
-    /** @param subject the znode whose ACL decides */
-    private record Step(Op op, String path, String subject) {}
-
     private Rehearsal(ZooKeeper client) {
         this.client = client;
+        this.writes = BatchedWrites.rehearsing(client);
     }
 
     /** Throws the first refusal. For a denial, its path is that of the znode whose ACL denies the write. */
@@ -45,78 +44,127 @@ final class Rehearsal {
         for (Overwrite overwrite : plan.overwrites) {
             rehearsal.tryOverwrite(overwrite);
         }
-        rehearsal.pipeline.finish();
+        rehearsal.writes.finish();
+        rehearsal.acls.finish();
     }
 
     /** Tries each existing parent and each shape once. A deeper znode stands in at the place of its missing ancestor. */
     private void tryEachKind(List<Creation> creations) throws KeeperException, InterruptedException {
         var parents = new HashSet<String>();
         var shapes = new HashSet<Shape>();
+        String top = "";
         for (Creation creation : creations) {
             PlacedZnode znode = creation.znode();
-            String parent = ZnodePath.parent(creation.top());
-            boolean isNewParent = parents.add(parent);
+            boolean isTop = !creation.top().equals(top);
+            top = creation.top();
+            boolean isNewParent = isTop && parents.add(ZnodePath.parent(top));
             if (shapes.add(new Shape(znode.state().acl(), znode.mode(), creation.hasChildren())) || isNewParent) {
-                var steps = new ArrayList<Step>();
-                steps.add(new Step(
-                        Op.create(creation.top(), NO_DATA, znode.acl(), znode.mode(), znode.ttlMs()),
-                        znode.path(),
-                        parent));
-                if (creation.hasChildren()) {
-                    String child = ZnodePath.child(creation.top(), "c");
-                    Op op = Op.create(child, NO_DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-                    steps.add(new Step(op, znode.path(), znode.path()));
+                if (isTop) {
+                    writes.add(new Create(creation));
+                } else {
+                    writes.addAlone(new Create(creation));
                 }
-                tryMulti(steps);
             }
         }
     }
 
-    private void tryMulti(List<Step> steps) throws KeeperException, InterruptedException {
-        var ops = new ArrayList<>(steps.stream().map(Step::op).toList());
-        ops.add(Op.check(ops.getFirst().getPath(), WRONG_VERSION));
-        pipeline.send(done -> client.multi(
-                ops, (code, path, context, results) -> done.accept(() -> onMulti(steps, code, results)), null));
-    }
+    /** Creates a znode at the place of its missing ancestor, and a child below it. */
+    private final class Create implements BatchedWrites.Write {
+        private final Creation creation;
+        private final List<Op> ops = new ArrayList<>();
+        private volatile int failedOp;
 
-    private static void onMulti(List<Step> steps, int code, @Nullable List<OpResult> results) throws KeeperException {
-        if (results == null) {
-            Pipeline.check(code, steps.getFirst().path());
-            return;
-        }
-        for (int i = 0; i < steps.size(); i++) {
-            int error = results.get(i) instanceof OpResult.ErrorResult failed ? failed.getErr() : 0;
-            if (error == Code.NODEEXISTS.intValue()) {
-                return; // a client has just created it, and the restore keeps it
+        Create(Creation creation) {
+            this.creation = creation;
+            PlacedZnode znode = creation.znode();
+            ops.add(Op.create(creation.top(), NO_DATA, znode.acl(), znode.mode(), znode.ttlMs()));
+            if (creation.hasChildren()) {
+                String child = ZnodePath.child(creation.top(), "c");
+                ops.add(Op.create(child, NO_DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
             }
-            Step step = steps.get(i);
-            Pipeline.check(error, Pipeline.isDenied(error) ? step.subject() : step.path());
+        }
+
+        @Override
+        public List<Op> ops() {
+            return ops;
+        }
+
+        @Override
+        public int bytes() {
+            return ops.size() * creation.znode().requestBytes(client, creation.top());
+        }
+
+        @Override
+        public void sendAlone(IntConsumer done) {
+            var failing = new ArrayList<>(ops);
+            failing.add(Op.check(creation.top(), BatchedWrites.WRONG_VERSION));
+            client.multi(
+                    failing,
+                    (code, path, context, results) -> {
+                        failedOp = BatchedWrites.failedOp(results);
+                        done.accept(failedOp == ops.size() ? Code.OK.intValue() : code);
+                    },
+                    null);
+        }
+
+        @Override
+        public void onResult(int code) throws KeeperException {
+            // If a client has just created it, the restore keeps it.
+            if (code != Code.OK.intValue() && code != Code.NODEEXISTS.intValue()) {
+                boolean byLiveParent = Pipeline.isDenied(code) && failedOp == 0;
+                Pipeline.check(
+                        code,
+                        byLiveParent
+                                ? ZnodePath.parent(creation.top())
+                                : creation.znode().path());
+            }
         }
     }
 
     private void tryOverwrite(Overwrite overwrite) throws KeeperException, InterruptedException {
         PlacedZnode znode = overwrite.znode();
+        String path = znode.path();
         if (overwrite.data()) {
-            pipeline.send(done -> client.setData(
-                    znode.path(),
-                    NO_DATA,
-                    WRONG_VERSION,
-                    (code, path, context, stat) -> done.accept(() -> onWrite(code, znode)),
-                    null));
+            writes.add(new SetData(client, path));
         }
         if (overwrite.acl()) {
-            pipeline.send(done -> client.setACL(
-                    znode.path(),
+            acls.send(done -> client.setACL(
+                    path,
                     znode.acl(),
-                    WRONG_VERSION,
-                    (code, path, context, stat) -> done.accept(() -> onWrite(code, znode)),
+                    BatchedWrites.WRONG_VERSION,
+                    (code, same, context, stat) -> done.accept(() -> Pipeline.check(unlessBadVersion(code), path)),
                     null));
         }
     }
 
-    private static void onWrite(int code, PlacedZnode znode) throws KeeperException {
-        if (code != Code.BADVERSION.intValue()) {
-            Pipeline.check(code, znode.path());
+    private record SetData(ZooKeeper client, String path) implements BatchedWrites.Write {
+        @Override
+        public List<Op> ops() {
+            return List.of(Op.setData(path, NO_DATA, -1));
         }
+
+        @Override
+        public int bytes() {
+            return PlacedZnode.OP_BYTES + MultiReadClient.requestBytes(client, path);
+        }
+
+        @Override
+        public void sendAlone(IntConsumer done) {
+            client.setData(
+                    path,
+                    NO_DATA,
+                    BatchedWrites.WRONG_VERSION,
+                    (code, same, context, stat) -> done.accept(unlessBadVersion(code)),
+                    null);
+        }
+
+        @Override
+        public void onResult(int code) throws KeeperException {
+            Pipeline.check(code, path);
+        }
+    }
+
+    private static int unlessBadVersion(int code) {
+        return code == Code.BADVERSION.intValue() ? Code.OK.intValue() : code;
     }
 }

@@ -1,13 +1,16 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.cli.backup.restore.ContentComparison.Outcome;
+import dev.quorate.cli.connect.MultiReadClient.Kind;
+import dev.quorate.cli.connect.MultiReadClient.Result;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class RestorePlan {
     static final String SYSTEM_PATH = "/zookeeper";
 
+    /** A level with fewer znodes is read together with the next ones, so that a deep tree takes few round trips. */
+    private static final int MIN_ROUND = 4000;
+
     /** Each after its parent. */
     final List<Creation> creations = new ArrayList<>();
 
@@ -31,14 +37,19 @@ final class RestorePlan {
 
     long ephemerals;
 
+    /** Whether writes that grow the subtree must not share a multi. */
+    boolean mayHaveQuota;
+
     private final PastTree tree;
     private final ZooKeeper client;
     private final boolean overwrite;
     private final Progress progress;
     private final int systemId;
-    private final Pipeline pipeline = new Pipeline();
+    private final BatchedReads stats;
+    private final ContentComparison contents;
     private final String absentName = UUID.randomUUID().toString();
-    private List<PlacedZnode> nextLevel = new ArrayList<>();
+    private final List<PlacedZnode> unreadable = new ArrayList<>();
+    private List<Visit> nextRound = new ArrayList<>();
 
     /**
      * @param top the path of the highest missing znode, which is this one or an ancestor
@@ -46,13 +57,36 @@ final class RestorePlan {
      */
     record Creation(PlacedZnode znode, String top, boolean hasChildren) {}
 
-    record Overwrite(PlacedZnode znode, boolean data, boolean acl) {}
+    /** @param grows whether the live data is shorter */
+    record Overwrite(PlacedZnode znode, boolean data, boolean acl, boolean grows) {}
+
+    /** A znode whose stat is to be read. */
+    private static final class Visit {
+        final PlacedZnode znode;
+
+        /** Null unless it is read in the same round. */
+        final @Nullable Visit parent;
+
+        /** Null unless they were listed before the stat arrived. */
+        @Nullable
+        List<PlacedZnode> children;
+
+        boolean childrenAreInRound;
+        boolean missing;
+
+        Visit(PlacedZnode znode, @Nullable Visit parent) {
+            this.znode = znode;
+            this.parent = parent;
+        }
+    }
 
     private RestorePlan(PastTree tree, ZooKeeper client, boolean overwrite, Progress progress) {
         this.tree = tree;
         this.client = client;
         this.overwrite = overwrite;
         this.progress = progress;
+        this.stats = new BatchedReads(client);
+        this.contents = new ContentComparison(client);
         this.systemId = Objects.requireNonNull(tree.find(SYSTEM_PATH)).id();
     }
 
@@ -78,6 +112,7 @@ final class RestorePlan {
         } else {
             plan.compareSubtree(new PlacedZnode(to, top));
         }
+        plan.mayHaveQuota = LiveQuotas.mayLimit(client, to);
         return plan;
     }
 
@@ -91,117 +126,110 @@ final class RestorePlan {
 
     /** Returns the highest ancestor that is missing, or null. */
     private @Nullable String addAncestors(String path) throws KeeperException, InterruptedException {
-        String missingTop = null;
         for (String each : ZnodePath.ancestors(path)) {
             var ancestor = new PlacedZnode(each, Objects.requireNonNull(tree.find(each)));
-            try {
-                Stat live = missingTop == null ? client.exists(each, false) : null;
-                if (live == null) {
-                    missingTop = Objects.requireNonNullElse(missingTop, each);
-                    creations.add(new Creation(ancestor, missingTop, true));
+            stats.add(Kind.STAT, each, 0, result -> {
+                if (!creations.isEmpty() || Pipeline.isGone(result.code())) {
+                    creations.add(new Creation(
+                            ancestor,
+                            creations.isEmpty() ? each : creations.getFirst().top(),
+                            true));
+                    counters.addAncestor(ancestor, null);
+                } else if (!Pipeline.isDenied(result.code())) { // otherwise it exists
+                    Pipeline.check(result.code(), each);
+                    counters.addAncestor(ancestor, result.stat());
                 }
-                counters.addAncestor(ancestor, live);
-            } catch (KeeperException.NoAuthException unreadable) {
-                // It exists.
-            }
+            });
         }
-        return missingTop;
+        stats.finish();
+        return creations.isEmpty() ? null : creations.getFirst().top();
     }
 
     private void compareSubtree(PlacedZnode top) throws KeeperException, InterruptedException {
-        for (List<PlacedZnode> level = List.of(top); !level.isEmpty(); level = nextLevel) {
-            nextLevel = new ArrayList<>();
-            var unreadable = new ArrayList<PlacedZnode>();
-            for (PlacedZnode znode : level) {
-                compare(znode, unreadable);
+        for (List<Visit> round = List.of(new Visit(top, null)); !round.isEmpty(); round = withNextLevels(nextRound)) {
+            nextRound = new ArrayList<>();
+            for (Visit visit : round) {
+                String path = visit.znode.path();
+                stats.add(Kind.STAT, path, 0, result -> onStat(visit, path, result));
             }
-            pipeline.finish();
+            stats.finish();
             for (PlacedZnode znode : unreadable) {
-                requireUnconfined(znode);
+                requireUnconfined(znode.path());
             }
-            pipeline.finish();
+            unreadable.clear();
+            stats.finish();
         }
+        contents.finish();
     }
 
-    private void compare(PlacedZnode znode, List<PlacedZnode> unreadable) throws KeeperException, InterruptedException {
-        if (znode.state().ephemeralOwner() != 0) {
+    private List<Visit> withNextLevels(List<Visit> round) {
+        for (int i = 0; i < round.size() && round.size() < MIN_ROUND; i++) {
+            Visit parent = round.get(i);
+            List<PlacedZnode> children = children(parent.znode);
+            parent.children = children;
+            if (children.size() > MIN_ROUND) {
+                break;
+            }
+            parent.childrenAreInRound = true;
+            children.forEach(child -> round.add(new Visit(child, parent)));
+        }
+        return round;
+    }
+
+    private void onStat(Visit visit, String path, Result result) throws KeeperException, InterruptedException {
+        PlacedZnode znode = visit.znode;
+        if (visit.parent != null && visit.parent.missing) {
+            visit.missing = true; // planned with that parent
+            return;
+        } else if (znode.state().ephemeralOwner() != 0) {
             ephemerals++;
             return;
-        }
-        var comparison = new Comparison(znode, unreadable);
-        if (!overwrite) {
-            pipeline.send(done -> client.exists(
-                    znode.path(),
-                    false,
-                    (code, path, context, stat) -> done.accept(() -> comparison.onStat(code, stat)),
-                    null));
+        } else if (Pipeline.isGone(result.code())) {
+            visit.missing = true;
+            addMissing(znode, path);
             return;
         }
-        pipeline.send(done -> client.getACL(
-                znode.path(),
-                null,
-                (code, path, context, acl, stat) ->
-                        done.accept(() -> comparison.otherAcl = acl != null && !znode.hasAcl(acl)),
-                null));
-        pipeline.send(done -> client.getData(
-                znode.path(),
-                false,
-                (code, path, context, data, stat) -> done.accept(() -> {
-                    comparison.otherData = !Arrays.equals(data, znode.data());
-                    comparison.onStat(code, stat);
-                }),
-                null));
+        progress.advance(1);
+        List<PlacedZnode> children = visit.children == null ? children(znode) : visit.children;
+        if (!visit.childrenAreInRound) {
+            children.forEach(child -> nextRound.add(new Visit(child, null)));
+        }
+        if (Pipeline.isDenied(result.code()) && !overwrite) {
+            unreadable.add(znode);
+            kept++;
+            return;
+        }
+        Pipeline.check(result.code(), path);
+        Stat live = Objects.requireNonNull(result.stat());
+        boolean isEphemeral = live.getEphemeralOwner() != 0; // it belongs to a live session, and is left alone
+        if (!isEphemeral) {
+            counters.add(znode, children, live);
+        }
+        if (overwrite && !isEphemeral) {
+            contents.add(znode, path, live, outcome -> onCompared(znode, path, live, outcome));
+        } else {
+            onCompared(znode, path, live, Outcome.EQUAL);
+        }
     }
 
-    /** Receives the responses about one live znode. */
-    private final class Comparison {
-        private final PlacedZnode znode;
-        private final List<PlacedZnode> unreadable;
-        private boolean otherAcl;
-        private boolean otherData;
-
-        Comparison(PlacedZnode znode, List<PlacedZnode> unreadable) {
-            this.znode = znode;
-            this.unreadable = unreadable;
-        }
-
-        void onStat(int code, Stat live) throws KeeperException {
-            if (Pipeline.isGone(code)) {
-                addMissing(znode, znode.path());
-                return;
-            }
-            progress.advance(1);
-            List<PlacedZnode> children = children(znode);
-            nextLevel.addAll(children);
-            if (Pipeline.isDenied(code) && !overwrite) {
-                unreadable.add(znode);
-                kept++;
-                return;
-            }
-            Pipeline.check(code, znode.path());
-            boolean isEphemeral = live.getEphemeralOwner() != 0; // it belongs to a live session, and is left alone
-            if (!isEphemeral) {
-                counters.add(znode, children, live);
-            }
-            if (!isEphemeral && (otherData || otherAcl)) {
-                overwrites.add(new Overwrite(znode, otherData, otherAcl));
-            } else if (!znode.path().equals(ZnodePath.ROOT)) {
-                kept++;
-            }
+    private void onCompared(PlacedZnode znode, String path, Stat live, Outcome outcome) throws KeeperException {
+        if (outcome == Outcome.UNREADABLE) {
+            throw KeeperException.create(KeeperException.Code.NOAUTH, path);
+        } else if (outcome != Outcome.EQUAL) {
+            overwrites.add(new Overwrite(
+                    znode, outcome.hasOtherData(), outcome.hasOtherAcl(), znode.dataBytes() > live.getDataLength()));
+        } else if (!path.equals(ZnodePath.ROOT)) {
+            kept++;
         }
     }
 
     /** An ACL denies only a znode that exists. A tenant also denies one that is missing, so it may need a restore. */
-    private void requireUnconfined(PlacedZnode znode) throws KeeperException, InterruptedException {
-        pipeline.send(done -> client.exists(
-                ZnodePath.child(znode.path(), absentName),
-                false,
-                (code, path, context, stat) -> done.accept(() -> {
-                    if (!Pipeline.isGone(code)) {
-                        Pipeline.check(code, znode.path());
-                    }
-                }),
-                null));
+    private void requireUnconfined(String path) throws KeeperException, InterruptedException {
+        stats.add(Kind.STAT, ZnodePath.child(path, absentName), 0, result -> {
+            if (!Pipeline.isGone(result.code())) {
+                Pipeline.check(result.code(), path);
+            }
+        });
     }
 
     private void addMissing(PlacedZnode znode, String top) {
@@ -212,7 +240,10 @@ final class RestorePlan {
         progress.advance(1);
         List<PlacedZnode> children = children(znode);
         creations.add(new Creation(
-                znode, top, children.stream().anyMatch(child -> child.state().ephemeralOwner() == 0)));
+                znode,
+                top,
+                !children.isEmpty()
+                        && children.stream().anyMatch(child -> child.state().ephemeralOwner() == 0)));
         counters.add(znode, children, null);
         children.forEach(child -> addMissing(child, top));
     }

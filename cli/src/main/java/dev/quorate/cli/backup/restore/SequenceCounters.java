@@ -1,16 +1,24 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.cli.connect.MultiReadClient;
+import dev.quorate.cli.connect.MultiReadClient.Kind;
+import dev.quorate.cli.connect.MultiReadClient.Result;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.BatchedReads;
+import dev.quorate.cli.znode.BatchedWrites;
+import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -29,8 +37,10 @@ final class SequenceCounters {
 
     private static final int MANY_STEPS = 10_000;
     private static final int DIGITS = 10;
-    private static final int MAX_STEPS_PER_REQUEST = 1000;
-    private static final int MAX_PATH_CHARS_PER_REQUEST = 50_000;
+
+    /** The size of a step's create and delete, without their paths. */
+    private static final int STEP_BYTES = 65;
+
     private static final String SCRATCH_NAME = ".quorate-restore";
 
     private final List<Parent> parents = new ArrayList<>();
@@ -63,6 +73,9 @@ final class SequenceCounters {
      * @param live null if it is missing
      */
     void add(PlacedZnode znode, List<PlacedZnode> children, @Nullable Stat live) {
+        if (wanted(znode) <= (live == null ? 0 : counter(live))) {
+            return;
+        }
         List<PlacedZnode> restored = children.stream()
                 .filter(child -> child.state().ephemeralOwner() == 0)
                 .toList();
@@ -123,45 +136,94 @@ final class SequenceCounters {
             throws KeeperException, InterruptedException {
         parents.sort(Comparator.comparing((Parent parent) -> !parent.hasSequentialChild())
                 .thenComparingLong(Parent::steps));
-        var behind = new ArrayList<Behind>();
+        List<Counter> counters = parents.stream().map(Counter::new).toList();
+        var reads = new BatchedReads(client);
+        for (Counter counter : counters) {
+            reads.add(Kind.STAT, counter.parent.znode().path(), 0, counter::onStat);
+        }
+        reads.finish();
+
+        var writes = BatchedWrites.of(client);
         long left = budget;
-        for (Parent parent : parents) {
-            String path = parent.znode().path();
-            try {
-                Stat live = client.exists(path, false);
-                long steps = live == null ? 0 : wanted(parent.znode()) - counter(live);
-                while (steps > 0 && left > 0 && !stopped.getAsBoolean()) {
-                    int taken = step(client, path, Math.min(steps, left));
-                    steps -= taken;
-                    left -= taken;
-                    progress.advance(taken);
-                }
-                if (steps > 0) {
-                    behind.add(new Behind(path, wanted(parent.znode()), null));
-                }
-            } catch (KeeperException.NoNodeException deleted) {
-                // It has no counter.
-            } catch (KeeperException.NoAuthException | KeeperException.QuotaExceededException refused) {
-                if (!parent.optional()) {
-                    behind.add(new Behind(path, wanted(parent.znode()), KeeperException.create(refused.code(), path)));
-                }
+        for (Counter counter : counters) {
+            String scratch = ZnodePath.child(counter.parent.znode().path(), SCRATCH_NAME);
+            int stepBytes = STEP_BYTES + 2 * MultiReadClient.requestBytes(client, scratch);
+            int maxSteps = Math.clamp(BatchedWrites.BATCH_BYTES / stepBytes, 1, BatchedWrites.BATCH_OPS / 2);
+            long unsent = counter.missingSteps;
+            while (unsent > 0 && left > 0 && counter.code == 0 && !stopped.getAsBoolean()) {
+                int steps = (int) Math.min(maxSteps, Math.min(unsent, left));
+                writes.add(new Steps(client, counter, ops(scratch, steps), steps * stepBytes, progress));
+                unsent -= steps;
+                left -= steps;
             }
         }
-        return behind;
+        writes.finish();
+        return counters.stream().filter(Counter::isBehind).map(Counter::behind).toList();
     }
 
-    /** Takes as many of the steps as one request holds, and returns their number. */
-    private static int step(ZooKeeper client, String path, long wantedSteps)
-            throws KeeperException, InterruptedException {
-        String scratch = ZnodePath.child(path, SCRATCH_NAME);
-        int steps = Math.clamp(
-                Math.min(wantedSteps, MAX_PATH_CHARS_PER_REQUEST / scratch.length()), 1, MAX_STEPS_PER_REQUEST);
-        var ops = new ArrayList<Op>();
+    private static List<Op> ops(String scratch, int steps) {
+        Op create = Op.create(scratch, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        Op delete = Op.delete(scratch, -1);
+        var ops = new ArrayList<Op>(2 * steps);
         for (int i = 0; i < steps; i++) {
-            ops.add(Op.create(scratch, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
-            ops.add(Op.delete(scratch, -1));
+            ops.add(create);
+            ops.add(delete);
         }
-        client.multi(ops);
-        return steps;
+        return ops;
+    }
+
+    /** The state of one parent while it advances. */
+    private static final class Counter {
+        final Parent parent;
+        long missingSteps;
+
+        /** The code of the last refusal, or 0. */
+        int code;
+
+        Counter(Parent parent) {
+            this.parent = parent;
+        }
+
+        void onStat(Result result) throws KeeperException {
+            Stat live = result.stat();
+            missingSteps = live == null ? 0 : wanted(parent.znode()) - counter(live);
+            onCode(result.code());
+        }
+
+        void onCode(int result) throws KeeperException {
+            if (Pipeline.isGone(result) || Pipeline.isDenied(result) || result == Code.QUOTAEXCEEDED.intValue()) {
+                code = result;
+            } else {
+                Pipeline.check(result, parent.znode().path());
+            }
+        }
+
+        /** A deleted parent has no counter. */
+        boolean isBehind() {
+            return code == 0 ? missingSteps > 0 : !Pipeline.isGone(code) && !parent.optional();
+        }
+
+        Behind behind() {
+            String path = parent.znode().path();
+            return new Behind(
+                    path, wanted(parent.znode()), code == 0 ? null : KeeperException.create(Code.get(code), path));
+        }
+    }
+
+    private record Steps(ZooKeeper client, Counter counter, List<Op> ops, int bytes, Progress progress)
+            implements BatchedWrites.Write {
+        @Override
+        public void sendAlone(IntConsumer done) {
+            client.multi(ops, (code, path, context, results) -> done.accept(code), null);
+        }
+
+        @Override
+        public void onResult(int code) throws KeeperException {
+            counter.onCode(code);
+            if (code == 0) {
+                counter.missingSteps -= ops.size() / 2;
+                progress.advance(ops.size() / 2);
+            }
+        }
     }
 }

@@ -11,14 +11,16 @@ import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.SignalNote;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.BatchedWrites;
+import dev.quorate.cli.znode.Pipeline;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +30,6 @@ import org.jspecify.annotations.Nullable;
  * znode is created with its final ACL, so that its data is never exposed.
  */
 public final class SubtreeRestore {
-    /** Bounds the requests in flight. Each counts as 1, plus 1 for each 16 KiB of data. */
-    private static final int WINDOW = 256;
-
-    private static final int BYTES_PER_PERMIT = 16 << 10;
     private static final int MAX_NAMED = 20;
     private static final String REPEAT = ". Repeat the restore to finish it";
 
@@ -39,11 +37,15 @@ public final class SubtreeRestore {
     private final ZooKeeper client;
     private final boolean overwrite;
     private final Feedback feedback;
-    private final Semaphore window = new Semaphore(WINDOW);
-    private final AtomicReference<@Nullable KeeperException> failure = new AtomicReference<>();
     private final AtomicLong created = new AtomicLong();
     private final AtomicLong overwritten = new AtomicLong();
     private final AtomicLong createdByOthers = new AtomicLong();
+    private final BatchedWrites writes;
+
+    /** No multi can set an ACL. */
+    private final Pipeline acls = new Pipeline();
+
+    private @Nullable KeeperException failure;
 
     /**
      * @param kept znodes that existed and were not changed
@@ -56,6 +58,7 @@ public final class SubtreeRestore {
         this.client = client;
         this.overwrite = overwrite;
         this.feedback = feedback;
+        this.writes = BatchedWrites.of(client);
     }
 
     /**
@@ -120,18 +123,25 @@ public final class SubtreeRestore {
         try (var progress = feedback.progress("Restoring znodes", total, Progress.Unit.ITEMS)) {
             for (Creation creation : plan.creations) {
                 if (mayContinue()) {
-                    create(creation.znode(), progress);
+                    add(new Create(creation.znode(), progress), true);
                 }
             }
-            window.acquire(WINDOW);
+            writes.finish(); // a new ACL may deny the creates
             for (Overwrite each : plan.overwrites) {
-                if (mayContinue()) {
-                    overwrite(each);
-                    progress.advance(1);
+                if (!mayContinue()) {
+                    break;
+                } else if (each.data()) {
+                    add(new SetData(each, progress), each.grows());
+                } else {
+                    finishOverwrite(each, progress);
                 }
             }
+            writes.finish();
+            acls.finish();
+        } catch (KeeperException unanswered) {
+            failure = unanswered;
         }
-        KeeperException first = failure.get();
+        KeeperException first = failure;
         if (first != null) {
             CliException cause = ZooKeeperErrors.explain(first);
             String bound = cause.exitCode() == ExitCode.UNREACHABLE ? "at least " : "";
@@ -146,44 +156,129 @@ public final class SubtreeRestore {
     }
 
     private boolean mayContinue() {
-        return failure.get() == null && !feedback.isStopRequested();
+        return failure == null && !feedback.isStopRequested();
     }
 
-    private void create(PlacedZnode znode, Progress progress) throws InterruptedException {
-        int permits = Math.min(WINDOW, 1 + znode.dataBytes() / BYTES_PER_PERMIT);
-        window.acquire(permits);
-        client.create(
-                znode.path(),
-                znode.data(),
-                znode.acl(),
-                znode.mode(),
-                (code, path, context, name, stat) -> {
-                    switch (Code.get(code)) {
-                        case OK -> created.incrementAndGet();
-                        case NODEEXISTS -> createdByOthers.incrementAndGet();
-                        default -> failure.compareAndSet(null, KeeperException.create(Code.get(code), path));
-                    }
-                    progress.advance(1);
-                    window.release(permits);
-                },
-                null,
-                znode.ttlMs());
-    }
-
-    /** The ACL comes last, because it may take the permission to write away. */
-    private void overwrite(Overwrite each) throws InterruptedException {
-        PlacedZnode znode = each.znode();
-        try {
-            if (each.data()) {
-                client.setData(znode.path(), znode.data(), -1);
-            }
-            if (each.acl()) {
-                client.setACL(znode.path(), znode.acl(), -1);
-            }
-            overwritten.incrementAndGet();
-        } catch (KeeperException e) {
-            failure.compareAndSet(null, e);
+    private void add(BatchedWrites.Write write, boolean grows) throws KeeperException, InterruptedException {
+        if (grows && plan.mayHaveQuota) {
+            writes.addAlone(write);
+        } else {
+            writes.add(write);
         }
+    }
+
+    private boolean succeeded(int code, String path) {
+        if (code != Code.OK.intValue() && failure == null) {
+            failure = KeeperException.create(Code.get(code), path);
+            writes.stop();
+        }
+        return code == Code.OK.intValue();
+    }
+
+    /** The write of a znode's data. */
+    private abstract class DataWrite implements BatchedWrites.Write {
+        final String path;
+        final byte @Nullable [] data;
+        final Progress progress;
+        private final int bytes;
+
+        DataWrite(PlacedZnode znode, Progress progress) {
+            this.path = znode.path();
+            this.data = znode.data();
+            this.progress = progress;
+            this.bytes = znode.requestBytes(client, path) + znode.dataBytes();
+        }
+
+        @Override
+        public final int bytes() {
+            return bytes;
+        }
+    }
+
+    private final class Create extends DataWrite {
+        private final PlacedZnode znode;
+        private final List<Op> ops;
+
+        Create(PlacedZnode znode, Progress progress) {
+            super(znode, progress);
+            this.znode = znode;
+            this.ops = List.of(Op.create(path, data, znode.acl(), znode.mode(), znode.ttlMs()));
+        }
+
+        @Override
+        public List<Op> ops() {
+            return ops;
+        }
+
+        @Override
+        public void sendAlone(IntConsumer done) {
+            client.create(
+                    path,
+                    data,
+                    znode.acl(),
+                    znode.mode(),
+                    (code, same, context, name, stat) -> done.accept(code),
+                    null,
+                    znode.ttlMs());
+        }
+
+        @Override
+        public void onResult(int code) {
+            if (code == Code.NODEEXISTS.intValue()) {
+                createdByOthers.incrementAndGet();
+            } else if (succeeded(code, path)) {
+                created.incrementAndGet();
+            }
+            progress.advance(1);
+        }
+    }
+
+    private final class SetData extends DataWrite {
+        private final Overwrite overwrite;
+
+        SetData(Overwrite overwrite, Progress progress) {
+            super(overwrite.znode(), progress);
+            this.overwrite = overwrite;
+        }
+
+        @Override
+        public List<Op> ops() {
+            return List.of(Op.setData(path, data, -1));
+        }
+
+        @Override
+        public void sendAlone(IntConsumer done) {
+            client.setData(path, data, -1, (code, same, context, stat) -> done.accept(code), null);
+        }
+
+        @Override
+        public void onResult(int code) throws KeeperException, InterruptedException {
+            if (succeeded(code, path)) {
+                finishOverwrite(overwrite, progress);
+            }
+        }
+    }
+
+    /**
+     * The ACL follows the data, because it may take the permission to write away. It does so at once, and also after a stop,
+     * because the live ACL may expose that data.
+     */
+    private void finishOverwrite(Overwrite each, Progress progress) throws KeeperException, InterruptedException {
+        progress.advance(1);
+        if (!each.acl()) {
+            overwritten.incrementAndGet();
+            return;
+        }
+        acls.send(done -> client.setACL(
+                each.znode().path(),
+                each.znode().acl(),
+                -1,
+                (code, path, context, stat) -> done.accept(() -> {
+                    if (succeeded(code, path)) {
+                        overwritten.incrementAndGet();
+                    }
+                }),
+                null));
     }
 
     private void advanceCounters(long budget) throws InterruptedException {

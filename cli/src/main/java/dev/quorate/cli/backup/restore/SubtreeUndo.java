@@ -4,23 +4,28 @@ import dev.quorate.admin.HistoryRequest;
 import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.Denials;
+import dev.quorate.cli.connect.MultiReadClient.Kind;
+import dev.quorate.cli.connect.MultiReadClient.Result;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
 import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineTree;
-import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -38,9 +43,15 @@ public final class SubtreeUndo {
     private final ZooKeeper client;
     private final Feedback feedback;
     private final String top;
-    private final Pipeline pipeline = new Pipeline();
+    private final BatchedReads reads;
+    private final ContentComparison contents;
+
+    /** The first differences, by their place in the walk. */
+    private final TreeMap<Long, Found> first = new TreeMap<>();
+
     private final List<Difference> listed = new ArrayList<>();
     private final Set<String> unreadablePaths = new HashSet<>();
+    private long visited;
     private long missing;
     private long changed;
     private long unchanged;
@@ -94,11 +105,16 @@ public final class SubtreeUndo {
      */
     public record Counts(long missing, long changed, long unchanged, long ephemerals, long unreadable) {}
 
+    /** @param live null if it is missing */
+    private record Found(PlacedZnode then, @Nullable Stat live, boolean otherAcl) {}
+
     private SubtreeUndo(PastTree past, ZooKeeper client, Feedback feedback, String top) {
         this.past = past;
         this.client = client;
         this.feedback = feedback;
         this.top = top;
+        this.reads = new BatchedReads(client);
+        this.contents = new ContentComparison(client);
     }
 
     /** Reads the subtree as it was after the transaction {@code zxid}. */
@@ -121,8 +137,10 @@ public final class SubtreeUndo {
         client.sync("/");
         undo.requireSameEnsemble(past.zxid);
         try (var progress = feedback.progress("Comparing znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
-            undo.compareSubtree(past.top, Objects.requireNonNull(past.tree.find(past.top)), progress);
-            undo.pipeline.finish();
+            undo.compareSubtree(new PlacedZnode(past.top, Objects.requireNonNull(past.tree.find(past.top))), progress);
+            undo.reads.finish();
+            undo.contents.finish();
+            undo.listFirst();
         }
         return undo;
     }
@@ -138,70 +156,85 @@ public final class SubtreeUndo {
         }
     }
 
-    private void compareSubtree(String path, SnapshotRecord.Znode znode, Progress progress)
-            throws KeeperException, InterruptedException {
+    private void compareSubtree(PlacedZnode znode, Progress progress) throws KeeperException, InterruptedException {
+        String path = znode.path();
+        if (path.equals(RestorePlan.SYSTEM_PATH)) {
+            return;
+        }
         progress.advance(1);
         if (znode.state().ephemeralOwner() != 0) {
             ephemerals++;
             return;
         }
-        var comparison = new Comparison(path, new PlacedZnode(path, znode));
-        pipeline.send(done -> client.getACL(
-                path,
-                null,
-                (code, same, context, acl, stat) ->
-                        done.accept(() -> comparison.otherAcl = acl != null && !comparison.then.hasAcl(acl)),
-                null));
-        pipeline.send(done -> client.getData(
-                path,
-                false,
-                (code, same, context, data, stat) -> done.accept(() -> comparison.onData(code, data, stat)),
-                null));
-        for (var children = past.children(znode); children.hasNext(); ) {
-            SnapshotRecord.Znode child = children.next();
-            String childPath = ZnodePath.child(path, child.name().text());
-            if (!childPath.equals(RestorePlan.SYSTEM_PATH)) {
-                compareSubtree(childPath, child, progress);
-            }
+        long place = visited++;
+        reads.add(Kind.STAT, path, 0, result -> onStat(place, znode, path, result));
+        for (var children = past.children(znode.znode()); children.hasNext(); ) {
+            compareSubtree(znode.child(children.next()), progress);
         }
     }
 
-    /** Receives a live znode's ACL, and then its data. */
-    private final class Comparison {
-        private final String path;
-        private final PlacedZnode then;
-        private boolean otherAcl;
-
-        Comparison(String path, PlacedZnode then) {
-            this.path = path;
-            this.then = then;
+    private void onStat(long place, PlacedZnode znode, String path, Result result)
+            throws KeeperException, InterruptedException {
+        if (Pipeline.isGone(result.code())) {
+            missing++;
+            missingHash = 31 * missingHash + path.hashCode();
+            note(place, new Found(znode, null, false));
+            return;
+        } else if (Pipeline.isDenied(result.code())) {
+            unreadablePaths.add(path);
+            return;
         }
-
-        void onData(int code, byte @Nullable [] data, Stat stat) throws KeeperException {
-            if (Pipeline.isGone(code)) {
-                missing++;
-                missingHash = 31 * missingHash + path.hashCode();
-                list(true, null);
-            } else if (Pipeline.isDenied(code)) {
-                unreadablePaths.add(path);
-            } else {
-                Pipeline.check(code, path);
-                if (stat.getEphemeralOwner() != 0) {
-                    ephemerals++;
-                } else if (otherAcl || !Arrays.equals(data, then.data())) {
+        Pipeline.check(result.code(), path);
+        Stat live = Objects.requireNonNull(result.stat());
+        if (live.getEphemeralOwner() != 0) {
+            ephemerals++;
+            return;
+        }
+        contents.add(znode, path, live, outcome -> {
+            switch (outcome) {
+                case EQUAL -> unchanged++;
+                case UNREADABLE -> unreadablePaths.add(path);
+                default -> {
                     changed++;
-                    changedHash = 31 * (31 * changedHash + stat.getMzxid()) + stat.getAversion();
-                    list(false, data);
-                } else {
-                    unchanged++;
+                    // A sum, because the outcomes arrive in any order.
+                    changedHash += Hash.mix(Hash.mix(place, live.getMzxid()), live.getAversion());
+                    note(place, new Found(znode, live, outcome.hasOtherAcl()));
                 }
             }
-        }
+        });
+    }
 
-        private void list(boolean isMissing, byte @Nullable [] data) {
-            if (listed.size() < MAX_LISTED) {
-                listed.add(new Difference(path, isMissing, otherAcl, Data.of(then.data()), Data.of(data)));
+    private void note(long place, Found found) {
+        first.put(place, found);
+        if (first.size() > MAX_LISTED) {
+            first.pollLastEntry();
+        }
+    }
+
+    /** Reads the live data of the first differences. */
+    private void listFirst() throws KeeperException, InterruptedException {
+        var present = new HashMap<String, @Nullable Data>();
+        for (Found found : first.values()) {
+            Stat live = found.live();
+            String path = found.then().path();
+            if (live != null) {
+                reads.add(Kind.DATA, path, live.getDataLength(), result -> {
+                    if (!Pipeline.isGone(result.code()) && !Pipeline.isDenied(result.code())) {
+                        Pipeline.check(result.code(), path);
+                        present.put(path, Data.of(result.data()));
+                    }
+                });
             }
+        }
+        reads.finish();
+        for (Found found : first.values()) {
+            String path = found.then().path();
+            listed.add(new Difference(
+                    path,
+                    found.live() == null,
+                    found.otherAcl(),
+                    Data.of(found.then().data()),
+                    present.get(path)));
         }
     }
 
