@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchedWrites {
     /** A member applies a multi in one step, during which other clients wait. */
-    public static final int BATCH_OPS = 250;
+    public static final int BATCH_OPS = 100;
 
     /** Far below the usual {@code jute.maxbuffer}. A larger write goes alone. */
     public static final int BATCH_BYTES = 32 << 10;
@@ -28,8 +28,8 @@ public final class BatchedWrites {
 
     private static final int WINDOW_BYTES = 4 << 20;
 
-    /** Limits the window to four full batches, because the write of another client can queue behind them. */
-    private static final int MIN_WINDOW_BYTES_PER_OP = WINDOW_BYTES / (4 * BATCH_OPS);
+    /** Limits the window to eight full batches, because the write of another client can queue behind them. */
+    private static final int MIN_WINDOW_BYTES_PER_OP = WINDOW_BYTES / (8 * BATCH_OPS);
 
     private final ZooKeeper zooKeeper;
     private final boolean rehearsal;

@@ -59,10 +59,6 @@ public final class Pipeline {
         return inFlight == 0;
     }
 
-    int inFlight() {
-        return inFlight;
-    }
-
     boolean hasResponse() {
         return !responses.isEmpty();
     }

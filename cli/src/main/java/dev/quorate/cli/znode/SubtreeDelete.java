@@ -8,13 +8,12 @@ import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.SignalNote;
 import dev.quorate.cli.terminal.Units;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
@@ -25,15 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class SubtreeDelete {
     /** The server refuses to delete these, but only after everything below them is gone. */
     private static final Set<String> PERMANENT = Set.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
-
-    /** A member applies a multi in one step, during which other clients wait. */
-    private static final int BATCH_ZNODES = 100;
-
-    /** Far below the default {@code jute.maxbuffer}, which a client cannot ask for. */
-    private static final int BATCH_BYTES = 32 << 10;
-
-    /** Another client's write can queue behind these. */
-    private static final int BATCHES_IN_FLIGHT = 8;
 
     /** A delete in a multi has a header, the length of its path, and a version. */
     private static final int BYTES_PER_DELETE = 9 + 4 + 4;
@@ -47,11 +37,8 @@ public final class SubtreeDelete {
     private final AtomicLong deleted = new AtomicLong();
     private @Nullable KeeperException failure;
 
-    /** The znodes at the start of {@link #paths} for which no request was sent. */
-    private int unsent;
-
-    /** The znodes of the multis that the server has refused, each before its parent. */
-    private final Deque<String> refused = new ArrayDeque<>();
+    /** The listed znodes that another client has deleted. */
+    private long gone;
 
     private SubtreeDelete(ZooKeeper zooKeeper, Feedback feedback) {
         this.zooKeeper = zooKeeper;
@@ -104,14 +91,17 @@ public final class SubtreeDelete {
     /** Deletes the listed znodes, and returns how many of them still existed. */
     public long run() throws KeeperException, InterruptedException {
         // The server applies a session's requests in order, so a parent need not wait for its children's responses.
-        var pipeline = new Pipeline();
-        unsent = paths.size();
+        var writes = BatchedWrites.of(zooKeeper);
         try (var progress = feedback.progress("Deleting znodes", paths.size(), Progress.Unit.ITEMS);
                 var note = new SignalNote(feedback, () -> "Stopped after deleting at least " + tally())) {
-            while (unsent > 0 && mayContinue()) {
-                deleteInBatches(pipeline, progress);
-                deleteRefusedSingly(pipeline);
+            for (int i = paths.size() - 1; i >= 0 && failure == null; i--) {
+                if (feedback.isStopRequested()) {
+                    writes.stop();
+                    break;
+                }
+                writes.add(new Delete(paths.get(i).toString(), writes, progress));
             }
+            writes.finish();
         } catch (KeeperException unanswered) {
             failure = unanswered;
         }
@@ -125,80 +115,57 @@ public final class SubtreeDelete {
                                     : cause.getMessage()),
                     failure);
         }
-        if (unsent > 0 || !refused.isEmpty()) {
+        if (deleted.get() + gone < paths.size()) {
             throw new CliException(ExitCode.FAILED, "Stopped after deleting " + tally());
         }
         return deleted.get();
-    }
-
-    private boolean mayContinue() {
-        return failure == null && !feedback.isStopRequested();
-    }
-
-    /** Stops at a refused multi, because the parents of its znodes cannot be deleted before them. */
-    private void deleteInBatches(Pipeline pipeline, Progress progress) throws KeeperException, InterruptedException {
-        while (unsent > 0 && refused.isEmpty() && mayContinue()) {
-            List<Op> batch = nextBatch();
-            pipeline.send(done -> zooKeeper.multi(
-                    batch, (code, path, context, results) -> done.accept(() -> onBatch(code, batch)), null));
-            progress.advance(batch.size());
-            if (pipeline.inFlight() == BATCHES_IN_FLIGHT) {
-                pipeline.handleNext();
-            }
-        }
-        pipeline.finish();
-    }
-
-    private List<Op> nextBatch() {
-        var batch = new ArrayList<Op>();
-        int bytes = 0;
-        while (unsent > 0 && batch.size() < BATCH_ZNODES) {
-            String path = paths.get(unsent - 1).toString();
-            bytes += BYTES_PER_DELETE + MultiReadClient.requestBytes(zooKeeper, path);
-            if (bytes > BATCH_BYTES && !batch.isEmpty()) {
-                break;
-            }
-            batch.add(Op.delete(path, -1));
-            unsent--;
-        }
-        return batch;
-    }
-
-    private void onBatch(int resultCode, List<Op> batch) {
-        try {
-            Pipeline.check(resultCode, batch.getFirst().getPath());
-            deleted.addAndGet(batch.size());
-        } catch (KeeperException e) {
-            if (ZooKeeperErrors.explainWrite(e).exitCode() == ExitCode.OUTCOME_UNKNOWN) {
-                failure = failure == null ? e : failure;
-            } else {
-                batch.forEach(delete -> refused.add(delete.getPath()));
-            }
-        }
-    }
-
-    /** A multi fails as a whole, even if one of its znodes is merely gone. */
-    private void deleteRefusedSingly(Pipeline pipeline) throws KeeperException, InterruptedException {
-        while (!refused.isEmpty() && mayContinue()) {
-            String next = refused.remove();
-            pipeline.send(done -> zooKeeper.delete(
-                    next, -1, (code, same, context) -> done.accept(() -> onDeleted(code, next)), null));
-        }
-        pipeline.finish();
     }
 
     private String tally() {
         return deleted + " of " + Units.count(paths.size(), "znode");
     }
 
-    private void onDeleted(int resultCode, String znode) {
-        try {
-            if (!Pipeline.isGone(resultCode)) {
-                Pipeline.check(resultCode, znode);
+    private final class Delete implements BatchedWrites.Write {
+        private final String path;
+        private final BatchedWrites writes;
+        private final Progress progress;
+        private final List<Op> ops;
+        private final int bytes;
+
+        Delete(String path, BatchedWrites writes, Progress progress) {
+            this.path = path;
+            this.writes = writes;
+            this.progress = progress;
+            this.ops = List.of(Op.delete(path, -1));
+            this.bytes = BYTES_PER_DELETE + MultiReadClient.requestBytes(zooKeeper, path);
+        }
+
+        @Override
+        public List<Op> ops() {
+            return ops;
+        }
+
+        @Override
+        public int bytes() {
+            return bytes;
+        }
+
+        @Override
+        public void sendAlone(IntConsumer done) {
+            zooKeeper.delete(path, -1, (code, same, context) -> done.accept(code), null);
+        }
+
+        @Override
+        public void onResult(int code) {
+            if (code == KeeperException.Code.OK.intValue()) {
                 deleted.incrementAndGet();
+            } else if (Pipeline.isGone(code)) {
+                gone++;
+            } else if (failure == null) {
+                failure = KeeperException.create(KeeperException.Code.get(code), path);
+                writes.stop();
             }
-        } catch (KeeperException e) {
-            failure = failure == null ? e : failure;
+            progress.advance(1);
         }
     }
 }
