@@ -50,7 +50,7 @@ class ValuesTest {
         assertThat(page).contains(begin);
         int from = page.indexOf(begin) + begin.length();
         int to = page.indexOf(END, from);
-        var table = new StringBuilder("| value | type | default | meaning |\n|---|---|---|---|\n");
+        var table = new StringBuilder("| value | default | meaning |\n|---|---|---|\n");
         var namesByCells = new LinkedHashMap<String, String>();
         rows("", Chart.schema(chart), namesByCells);
         namesByCells.forEach((cells, names) -> table.append("| " + names + " | " + cells + " |\n"));
@@ -63,8 +63,7 @@ class ValuesTest {
 
     /** A release puts its own registry into the values, but ships this page as it is. */
     private static String shownDefault(JsonNode value) {
-        String text = value.get("default").toString().replace("\"quorate/", "\"REGISTRY/");
-        return text.equals("\"\"") ? "" : "`" + text + "`";
+        return "`" + value.get("default").toString().replace("\"quorate/", "\"REGISTRY/") + "`";
     }
 
     /** Values that differ in nothing but their name share a row. */
@@ -76,7 +75,7 @@ class ValuesTest {
             if (value.has("properties")) {
                 rows(name + ".", value, namesByCells);
             } else {
-                String cells = String.join(" | ", value.get("type").asText(), shownDefault(value), meaning);
+                String cells = shownDefault(value) + " | " + meaning;
                 namesByCells.merge(cells, "`" + name + "`", (earlier, next) -> earlier + ", " + next);
             }
         });

@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.Terminal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Model.OptionSpec;
  * manual, and as lines of {@code public-surface.txt}.
  */
 public final class CliReference {
-    private static final List<String> COMMON_OPTIONS = List.of("--output", "--yes", "--result-file", "--key-file");
+    private static final String OUTPUT = "--output";
+    private static final List<String> COMMON_OPTIONS = List.of(OUTPUT, "--yes", "--result-file", "--key-file");
 
     private final Terminal terminal = Terminal.system();
     private final CommandLine standalone = CommandTree.build(terminal, false);
@@ -78,9 +80,15 @@ public final class CliReference {
                         .getCommandSpec());
         var common = ofRestore.stream().filter(option -> COMMON_OPTIONS.contains(option.longestName()));
         text.append("\n## Common options\n").append(arguments("Common options", common.toList(), shown));
+        text.append(Stream.of(standalone, plugin)
+                .flatMap(root -> commands(root).stream())
+                .filter(command -> command.findOption(OUTPUT) == null)
+                .map(command -> "`" + command.name() + "`")
+                .distinct()
+                .collect(Collectors.joining(", ", "\nAll commands take `" + OUTPUT + "`, except ", ".\n")));
         var forS3 = ofRestore.stream().filter(option -> option.longestName().startsWith("--s3-"));
         text.append("\n## S3 options\n").append(arguments("S3 options", forS3.toList(), shown));
-        text.append("\n## Commands\n");
+        text.append("\n## Commands\n\nEach command's `--help` has more examples.\n");
         commands(standalone).forEach(command -> text.append(section(command, shown)));
         text.append("\n## Commands of the plugin\n\nA command for one Ensemble takes its name first.");
         text.append(" These are otherwise as above:");
@@ -101,10 +109,12 @@ public final class CliReference {
     private String section(CommandSpec command, Map<String, String> shown) {
         var arguments = new ArrayList<ArgSpec>(command.positionalParameters());
         arguments.addAll(own(command));
+        arguments.remove(command.findOption(OUTPUT));
         if (plugin.getCommandSpec().equals(command.parent())) {
             arguments.removeIf(argument -> argument.paramLabel().equals("ENSEMBLE"));
         }
-        String examples = Arrays.stream(command.usageMessage().footer())
+        String example = Arrays.stream(command.usageMessage().footer())
+                .limit(1)
                 .map(line -> line.strip().replace("%%", "%") + "\n")
                 .collect(Collectors.joining());
         String text = Stream.of(
@@ -113,20 +123,21 @@ public final class CliReference {
                 .collect(Collectors.joining("\n"));
         return "\n### " + command.qualifiedName() + "\n\n"
                 + text.replace("%n", "\n") + "\n"
-                + (examples.isEmpty() ? "" : "\n```sh\n" + examples + "```\n")
+                + (example.isEmpty() ? "" : "\n```sh\n" + example + "```\n")
                 + arguments(command.qualifiedName(), arguments, shown);
     }
 
     /** Returns a table of the arguments, and links for those options that an earlier section describes. */
     private static String arguments(String heading, List<? extends ArgSpec> arguments, Map<String, String> shown) {
         var rows = new StringBuilder();
-        var links = new ArrayList<String>();
+        var links = new LinkedHashSet<String>();
         for (ArgSpec argument : arguments) {
             String row = "| " + label(argument) + " | " + meaning(argument) + " |\n";
             String earlier = shown.putIfAbsent(row, heading);
             if (earlier != null && argument instanceof OptionSpec option) {
                 String anchor = earlier.toLowerCase(Locale.ROOT).replace(' ', '-');
-                links.add("[`" + option.longestName() + "`](#" + anchor + ")");
+                String name = option.longestName().replaceFirst("^--s3-.*", "--s3-*");
+                links.add("[`" + name + "`](#" + anchor + ")");
             } else {
                 rows.append(row);
             }

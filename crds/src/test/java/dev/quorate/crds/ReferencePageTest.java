@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +38,12 @@ class ReferencePageTest {
 
     /** A longer description continues in a note below its table. */
     private static final int LONGEST_CELL = 200;
+
+    /** An object with at most this many fields is listed in its parent's table. */
+    private static final int MOST_INLINE_FIELDS = 3;
+
+    /** Small objects that have a section anyway, because another page links to it. */
+    private static final Set<String> LINKED = Set.of("spec.restore");
 
     /** Fields whose details a guide gives. Their rows link to it after their first sentence. */
     private static final Map<String, String> GUIDES = Map.ofEntries(
@@ -77,7 +84,10 @@ class ReferencePageTest {
     private static final Pattern ONLY_THE_FORMAT = Pattern.compile(
             " must (be the name of a Secret|be a [a-z ]+ such as|contain member ids|be quoted numbers)");
 
-    /** For each set of subfields that the page has listed, the heading of their section. */
+    /** The end of a validation message that gives advice, or lists the keys of spec.config. */
+    private static final Pattern ADVICE = Pattern.compile(": (choose|remove|allow|use|4lw).*");
+
+    /** For each set of subfields that the page has listed, the type that refers to them. */
     private final Map<Map<String, JSONSchemaProps>, String> listed = new HashMap<>();
 
     @Test
@@ -87,9 +97,8 @@ class ReferencePageTest {
                 # Custom resources
 
                 [Ensemble](#ensemble), [EnsembleBackup](#ensemblebackup), [EnsembleRollout](#ensemblerollout) and
-                [EnsembleTenant](#ensembletenant) have the API version `%s/%s`. The tables of fields are generated from their CRDs.
-                `kubectl explain ens.spec` shows the full descriptions. Conditions have the standard fields of Kubernetes.
-                Each object has a section, to which its type links. Objects with the same fields share one.
+                [EnsembleTenant](#ensembletenant) have the API version `%s/%s`.
+                `kubectl explain ens.spec` shows the full descriptions.
                 The page ends with the [Pods, Services and other objects](#the-objects-of-an-ensemble) that the operator creates.
                 """.formatted(Ensemble.GROUP, Ensemble.VERSION)
                 + ensemble()
@@ -125,6 +134,7 @@ class ReferencePageTest {
                 .flatMap(List::stream)
                 .map(ValidationRule::getMessage)
                 .filter(ONLY_THE_FORMAT.asPredicate().negate())
+                .map(message -> ADVICE.matcher(message).replaceFirst(""))
                 .distinct()
                 .forEach(message -> text.append("- ").append(message).append('\n'));
         return text.toString();
@@ -142,7 +152,7 @@ class ReferencePageTest {
 
     /** One row of a table. A long description is split after its first sentence. */
     private record Field(String path, String name, JSONSchemaProps schema, boolean required) {
-        /** Drops the sentence with the default, which has its own column. */
+        /** Drops the sentence with the default, which follows the type. */
         List<String> summaryAndDetails() {
             String text = schema.getDescription().replaceFirst(" Default: \\S+$", "");
             List<String> parts = List.of(text.split("(?<=\\.) (?=[A-Z])", 2));
@@ -165,7 +175,7 @@ class ReferencePageTest {
 
         String defaultValue() {
             if (schema.getDefault() != null) {
-                return "`" + schema.getDefault().toString().replace(",\"", ", \"") + "`";
+                return "default `" + schema.getDefault().toString().replace(",\"", ", \"") + "`";
             }
             return required ? "required" : "";
         }
@@ -178,37 +188,61 @@ class ReferencePageTest {
         table(prefix + part, children("", schema), text);
     }
 
-    /** Appends the table of these fields, and then a section for each object among them that has none yet. */
+    /** Appends the table of these fields, and then a section for each large object among them that has none yet. */
     private void table(String part, List<Field> fields, StringBuilder text) {
-        boolean hasDefaults = part.endsWith("spec");
-        text.append("\n| field | type |")
-                .append(hasDefaults ? " default | meaning |\n|---" : " meaning |\n")
-                .append("|---|---|---|\n");
-        var notes = new StringBuilder();
-        var sections = new StringBuilder();
-        for (Field field : fields) {
+        var table = new Table(part);
+        fields.forEach(field -> table.add("", field));
+        text.append(table.markdown());
+    }
+
+    /** The rows of one table, and the notes and sections that follow it. */
+    private final class Table {
+        private final String part;
+        private final Map<String, String> namesByCells = new LinkedHashMap<>();
+        private final StringBuilder notes = new StringBuilder();
+        private final StringBuilder sections = new StringBuilder();
+
+        Table(String part) {
+            this.part = part;
+        }
+
+        /** Fields that differ in nothing but their name share a row. */
+        void add(String prefix, Field field) {
+            String name = prefix + field.name();
             String type = type(field.name(), field.schema());
+            List<Field> inline = List.of();
             if (!field.children().isEmpty()) {
                 var properties = items(field.schema()).getProperties();
-                if (!listed.containsKey(properties)) {
-                    String heading = part + "." + field.path();
-                    listed.put(properties, heading);
-                    sections.append("\n#### `%s`\n".formatted(heading));
+                String path = part + "." + field.path();
+                String anchor = path.replaceAll("\\W", "").toLowerCase(Locale.ROOT);
+                if (listed.containsKey(properties)) {
+                    type = listed.get(properties);
+                } else if (properties.size() <= MOST_INLINE_FIELDS && !LINKED.contains(path)) {
+                    listed.put(properties, "as `%s`".formatted(path));
+                    inline = field.children();
+                } else {
+                    type = "[%s](#%s)".formatted(type, anchor);
+                    listed.put(properties, type);
+                    sections.append("\n#### `%s`\n".formatted(path));
                     table(part, field.children(), sections);
                 }
-                String anchor = Objects.requireNonNull(listed.get(properties)).replaceAll("\\W", "");
-                type = "[%s](#%s)".formatted(type, anchor.toLowerCase(Locale.ROOT));
             }
             List<String> description = field.summaryAndDetails();
-            text.append("| `%s` | %s | ".formatted(field.name(), type))
-                    .append(hasDefaults ? field.defaultValue() + " | " : "")
-                    .append(description.getFirst())
-                    .append(" |\n");
+            String meaning =
+                    description.getFirst().replaceFirst("^The Pods' spec\\.\\w+\\.$", "The Pods' field of that name.");
+            String cells = type + (field.defaultValue().isEmpty() ? "" : ", " + field.defaultValue()) + " | " + meaning;
+            namesByCells.merge(cells, "`" + name + "`", (earlier, next) -> earlier + ", " + next);
             if (description.size() > 1) {
-                notes.append("- **`%s`**: %s\n".formatted(field.name(), description.getLast()));
+                notes.append("- **`%s`**: %s\n".formatted(name, description.getLast()));
             }
+            inline.forEach(child -> add(name + (field.schema().getItems() == null ? "." : "[]."), child));
         }
-        text.append(notes.isEmpty() ? "" : "\n").append(notes).append(sections);
+
+        String markdown() {
+            var text = new StringBuilder("\n| field | type | meaning |\n|---|---|---|\n");
+            namesByCells.forEach((cells, names) -> text.append("| " + names + " | " + cells + " |\n"));
+            return text + (notes.isEmpty() ? "" : "\n") + notes + sections;
+        }
     }
 
     /** Returns the fields of an object, sorted by name. */

@@ -23,6 +23,9 @@ class ConfigDocTest {
     private static final String BEGIN = "<!-- keys -->\n";
     private static final String END = "<!-- end of keys -->\n";
 
+    /** The table gives this sentence of a description as the default. */
+    private static final String BY_MEMORY = " If unset, it follows the member's memory budget.";
+
     /** The settings that {@code spec.config} takes. */
     private static final Path CATALOG = Path.of("../crds/src/main/resources/dev/quorate/crds/server-settings.json");
 
@@ -93,21 +96,24 @@ class ConfigDocTest {
     private static String table(String heading, List<Setting<?>> settings, List<String> inSpec) {
         var keys = new LinkedHashMap<String, String>();
         for (Setting<?> setting : settings) {
-            keys.merge(
-                    cells(setting, inSpec.contains(setting.key())),
-                    "`" + setting.key() + "`",
-                    (earlier, key) -> earlier + ", " + key);
+            String name = "`" + setting.key() + "`" + (inSpec.contains(setting.key()) ? "" : "†");
+            keys.merge(cells(setting), name, (earlier, key) -> earlier + ", " + key);
         }
         var text = new StringBuilder("\n### " + heading + "\n\n")
-                .append("| Key | Values | Default | In `spec.config` | Description |\n|---|---|---|---|---|\n");
+                .append("| Key | Values | Default | Description |\n|---|---|---|---|\n");
         keys.forEach((cells, names) -> text.append("| " + names + " | " + cells));
         return text.toString();
     }
 
-    private static String cells(Setting<?> setting, boolean isInSpec) {
+    private static String cells(Setting<?> setting) {
         String defaultText = DIFFERENT_IF_UNSET.contains(setting) ? "" : setting.defaultText();
-        return setting.accepted() + " | " + defaultText + " | " + (isInSpec ? "yes" : "no") + " | "
-                + (setting.is(Setting.Trait.IGNORED) ? "No effect. " : "") + setting.description()
+        if (setting.description().contains(BY_MEMORY)) {
+            defaultText = "[by memory](limits.md#memory)";
+        }
+        return setting.accepted().replace("true or false", "boolean").replaceFirst("^a ", "") + " | "
+                + defaultText + " | "
+                + (setting.is(Setting.Trait.IGNORED) ? "No effect. " : "")
+                + setting.description().replace(BY_MEMORY, "")
                 + (setting.is(Setting.Trait.NEEDS_LEVEL_2) ? " Needs feature level 2." : "")
                 + (setting.is(Setting.Trait.LIVE) ? " Can change at run time." : "") + " |\n";
     }
