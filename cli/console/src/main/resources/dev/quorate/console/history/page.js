@@ -100,7 +100,9 @@ function end({ changes, matches, olderZxid, logStartMs }, sinceMs) {
       matches > changes.length && `${number(matches - changes.length)} more`,
       olderZxid &&
         button('Older changes', () =>
-          go(address('history', route.value.path, { ...route.value.query, until: olderZxid, since: `${sinceMs || ''}` })),
+          go(
+            address('history', route.value.path, { ...route.value.query, until: olderZxid, since: `${sinceMs || ''}` }),
+          ),
         ),
     ),
   );
