@@ -129,7 +129,8 @@ public final class TreeWalk {
                 Pipeline.check(result.code(), visit.path());
                 visitor.accept(visit);
                 if (!result.children().isEmpty()) {
-                    unread.push(new Siblings(visit, result.children().iterator()));
+                    // Quorate lists the newest child first, and a walk that is cut short should show the oldest.
+                    unread.push(new Siblings(visit, result.children().reversed().iterator()));
                 }
             }
             progress.advance(1);

@@ -58,6 +58,10 @@ class SubtreeCallsTest {
 
         JsonNode many = console.call("search", Map.of("path", "/hay", "text", "straw", "inData", true));
         assertThat(many.get("matches")).hasSize(SubtreeScans.MAX_MATCHES);
+        assertThat(many.get("matches").get(0).get("path").asText()).isEqualTo("/hay");
+        assertThat(many.get("matches"))
+                .as("the oldest children")
+                .anyMatch(match -> match.get("path").asText().equals("/hay/1"));
         assertThat(many.get("complete").asBoolean()).isFalse();
     }
 
