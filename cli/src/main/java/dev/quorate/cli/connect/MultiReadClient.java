@@ -10,6 +10,7 @@ import org.apache.jute.InputArchive;
 import org.apache.jute.OutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.AsyncCallback;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
@@ -36,7 +37,11 @@ public final class MultiReadClient extends ZooKeeper {
     private static final int FILTERED_LIST = 500;
     private static final byte ALL_CHILDREN = 0;
 
+    /** A request that is queued while the client closes its connection fails too. */
+    private static final int RECONNECT_TRIES = 3;
+
     private final String chroot;
+    private @Nullable Boolean acceptsBatches;
 
     /** What a read returns. Each kind includes the stat. */
     public enum Kind {
@@ -78,6 +83,31 @@ public final class MultiReadClient extends ZooKeeper {
 
     private String onServer(String path) {
         return chroot.isEmpty() ? path : path.equals("/") ? chroot : chroot + path;
+    }
+
+    /**
+     * Returns whether the server accepts requests as large as a batch of writes. It tells its {@code jute.maxbuffer} only by closing
+     * the connection, so the first call tries a read of that size, and waits for a reconnect.
+     */
+    public synchronized boolean acceptsBatches(int bytes, String path) throws InterruptedException {
+        if (acceptsBatches == null) {
+            acceptsBatches = isAnswered(path + "x".repeat(Math.max(0, bytes - path.length())));
+            for (int i = 0; !acceptsBatches && i < RECONNECT_TRIES; i++) {
+                if (isAnswered(path)) {
+                    break;
+                }
+            }
+        }
+        return acceptsBatches;
+    }
+
+    private boolean isAnswered(String path) throws InterruptedException {
+        try {
+            exists(path, false);
+            return true;
+        } catch (KeeperException e) {
+            return e.code() != KeeperException.Code.CONNECTIONLOSS;
+        }
     }
 
     /** Asks with a request that every server knows, because ZooKeeper closes the connection after an unknown one. */

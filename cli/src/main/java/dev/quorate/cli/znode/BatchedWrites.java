@@ -1,5 +1,6 @@
 package dev.quorate.cli.znode;
 
+import dev.quorate.cli.connect.MultiReadClient;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.ExitCode;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ public final class BatchedWrites {
     /** No znode has this version. */
     public static final int WRONG_VERSION = -2;
 
+    /** Any usable {@code jute.maxbuffer} admits a batch of this size. It also covers the overhead of a full one. */
+    private static final int SMALL_BYTES = 1 << 10;
+
     private static final int WINDOW_BYTES = 4 << 20;
 
     /** Limits the window to eight full batches, because the write of another client can queue behind them. */
@@ -40,6 +44,7 @@ public final class BatchedWrites {
     private int unsentBytes;
     private long bytesInFlight;
     private boolean stopped;
+    private boolean hasAsked;
 
     /** Operations that take effect together. */
     public interface Write {
@@ -101,11 +106,28 @@ public final class BatchedWrites {
             repeatRefused();
         }
         if (!unsent.isEmpty()) {
-            send(unsent);
+            if (unsent.size() == 1 || unsentBytes <= SMALL_BYTES || acceptsBatches()) {
+                send(unsent);
+            } else {
+                for (Write write : unsent) {
+                    send(List.of(write));
+                }
+            }
             unsent = new ArrayList<>();
             unsentOps = 0;
             unsentBytes = 0;
         }
+    }
+
+    private boolean acceptsBatches() throws KeeperException, InterruptedException {
+        if (!hasAsked) {
+            pipeline.finish(); // the question may close the connection
+            hasAsked = true;
+        }
+        // A tenant may read below a znode that it writes.
+        String below = ZnodePath.child(unsent.getFirst().ops().getFirst().getPath(), "x");
+        return !(zooKeeper instanceof MultiReadClient client)
+                || client.acceptsBatches(BATCH_BYTES + SMALL_BYTES, below);
     }
 
     private void repeatRefused() throws KeeperException, InterruptedException {

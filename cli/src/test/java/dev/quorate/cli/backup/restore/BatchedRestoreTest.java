@@ -309,6 +309,18 @@ class BatchedRestoreTest {
     }
 
     @Test
+    void serverWithASmallRequestLimitGetsSingleWrites(@TempDir Path data) throws Exception {
+        String top = "/" + "l".repeat(100);
+        Subtrees.create(client, Subtrees.flat(top, 300), OLD);
+        String backup = backUp(top);
+
+        try (var small = new InProcessEnsemble(data, 1, "jute.maxbuffer=8192")) {
+            assertThat(small.cli().ok("restore", backup, "--path", top).out()).contains("301 znodes created");
+            assertThat(small.cli().ok("delete", "-ry", top).out()).isEqualTo("Deleted 301 znodes\n");
+        }
+    }
+
+    @Test
     void lostConnectionSaysSoAndARepeatFinishes() throws Exception {
         List<String> paths = Subtrees.flat("/lost", 5000);
         Subtrees.create(client, paths, OLD);
