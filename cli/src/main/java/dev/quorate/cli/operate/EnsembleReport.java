@@ -165,10 +165,7 @@ public record EnsembleReport(
         for (Row row : members) {
             MemberStatus status = row.status();
             if (status == null) {
-                table.row(
-                        row.id(),
-                        row.endpoint(),
-                        row.endpoint() == null && platform == Platform.HOSTS ? "unknown" : "unreachable");
+                table.row(row.id(), row.endpoint(), "unreachable");
                 continue;
             }
             @Nullable

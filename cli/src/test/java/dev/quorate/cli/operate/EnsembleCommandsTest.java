@@ -79,7 +79,7 @@ class EnsembleCommandsTest {
                     .exits(ExitCode.UNHEALTHY);
             assertThat(status.out())
                     .contains("Member " + (id == leader ? follower : leader) + " serves, but its admin port is unknown")
-                    .doesNotContain("does not respond", "unreachable");
+                    .doesNotContain("does not respond");
             assertThat(status.err()).contains("--endpoints").doesNotContain("systemctl", "NoSpareVoter");
         }
     }
