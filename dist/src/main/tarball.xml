@@ -20,7 +20,8 @@
       <directory>..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
-        <include>bin/lib/*</include>
+        <include>bin</include>
+        <include>bin/lib/**</include>
         <include>docs/**</include>
         <include>*.md</include>
         <include>LICENSE</include>
@@ -57,6 +58,25 @@
       <directory>target/native/META-INF/native</directory>
       <outputDirectory>lib/native</outputDirectory>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- A folder without an entry would get the umask of whoever unpacks it. -->
+    <fileSet>
+      <directory>src/main/tarball</directory>
+      <outputDirectory>lib</outputDirectory>
+      <excludes><exclude>*/**</exclude></excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/tarball</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <excludes><exclude>*/**</exclude></excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/tarball</directory>
+      <outputDirectory>completion</outputDirectory>
+      <excludes><exclude>*/**</exclude></excludes>
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>

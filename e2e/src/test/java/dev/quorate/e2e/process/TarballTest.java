@@ -43,8 +43,9 @@ class TarballTest {
         home = Files.createDirectory(folder.resolve("a folder with spaces"));
         try (var tarballs = Files.newDirectoryStream(BUILT, "quorate-*.tar.gz")) {
             String tarball = tarballs.iterator().next().toString();
-            Programs.assertExit(
-                    0, new ProcessBuilder("tar", "-xf", tarball, "--strip-components=1", "-C", home.toString()));
+            // As root on a hardened host: only a folder without an entry gets the umask.
+            String unpack = "umask 077 && tar -xpf \"$0\" --strip-components=1 -C \"$1\"";
+            Programs.assertExit(0, new ProcessBuilder("sh", "-c", unpack, tarball, home.toString()));
         }
         Programs.assertExit(0, new ProcessBuilder("chmod", "-R", "a-w", home.toString()));
         Programs.assertExit(0, new ProcessBuilder("chmod", "777", folder.toString()));
@@ -53,6 +54,12 @@ class TarballTest {
     @AfterEach
     void stopMembers() {
         members.forEach(ChildProcess::kill);
+    }
+
+    @Test
+    void everyUserCanEnterEachFolder() throws Exception {
+        var closed = new ProcessBuilder("find", home.toString(), "-mindepth", "1", "-type", "d", "!", "-perm", "-555");
+        assertThat(Programs.assertExit(0, closed)).isEmpty();
     }
 
     @ParameterizedTest
