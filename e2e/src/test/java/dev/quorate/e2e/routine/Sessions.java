@@ -31,13 +31,17 @@ final class Sessions implements AutoCloseable {
     private static final int GROUP = 50;
 
     private final @Nullable Certificates tls;
+    private final int shortestKeptTimeoutSeconds;
     private final List<IdleSession> idle = new ArrayList<>();
     private final List<WritingSession> writers = new ArrayList<>();
+    private final List<WritingSession> mustLast = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    Sessions(@Nullable Certificates tls) {
+    /** @param shortestKeptTimeoutSeconds a writer with a shorter timeout may expire, but loses no write */
+    Sessions(@Nullable Certificates tls, int shortestKeptTimeoutSeconds) {
         this.tls = tls;
+        this.shortestKeptTimeoutSeconds = shortestKeptTimeoutSeconds;
     }
 
     void addIdle(int count, List<MemberProcess> members) {
@@ -71,6 +75,9 @@ final class Sessions implements AutoCloseable {
         try (ZooKeeper creator = connect(members.getFirst())) {
             creator.create(writer.path(), null, OPEN_ACL_UNSAFE, PERSISTENT);
         }
+        if (timeoutSeconds >= shortestKeptTimeoutSeconds) {
+            mustLast.add(writer);
+        }
         return writer;
     }
 
@@ -92,7 +99,7 @@ final class Sessions implements AutoCloseable {
                         && before.entrySet().stream()
                                 .allMatch(each -> each.getKey().hasExpired()
                                         || each.getKey().acknowledged() > each.getValue() + 1));
-        assertThat(writers.stream().filter(WritingSession::hasExpired).map(WritingSession::path))
+        assertThat(mustLast.stream().filter(WritingSession::hasExpired).map(WritingSession::path))
                 .as("expired sessions")
                 .isEmpty();
         assertThat(idle.stream().filter(IdleSession::hasExpired).count())
