@@ -194,9 +194,11 @@ final class ReconfigDriver {
         return learner != null && learner.incarnation() == disk;
     }
 
+    /** A build that lacks the active feature level is in sync only until it loads its tree, and then exits. */
     private static @Nullable LearnerView findInSync(PeerView view, int learnerId) {
+        int activeLevel = view.configuration().level();
         for (LearnerView learner : view.learners()) {
-            if (learner.id() == learnerId && learner.inSync() && learner.counts()) {
+            if (learner.id() == learnerId && learner.inSync() && learner.counts() && learner.level() >= activeLevel) {
                 return learner;
             }
         }

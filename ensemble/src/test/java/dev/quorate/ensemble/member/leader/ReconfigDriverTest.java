@@ -76,6 +76,26 @@ class ReconfigDriverTest {
         assertThat(next(besideAnother, view(learner(2), loading), 0)).isInstanceOf(Command.Joint.class);
     }
 
+    /** It counts as in sync while it loads its tree, and only then exits. */
+    @Test
+    void memberThatLacksTheActiveFeatureLevelGetsNoVote() {
+        var raised = new Configuration(5, 2, 3, CURRENT.members(), null);
+        var two = new LearnerView(2, 12, 2, true, true, true, 0);
+        var emptied = new LearnerView(3, 99, 1, true, true, true, 0, false);
+        var added = new LearnerView(4, 14, 1, false, true, true, 0, false);
+        var view = new PeerView(
+                RoleName.LEADING, 1, 1, 0, true, true, 0, 0, 0, List.of(two, emptied, added), 1, 0, raised, null);
+        var change = new PendingChange(
+                CHANGE,
+                new Origin(2, 12, 1),
+                9,
+                2,
+                List.of(requested(1, true), requested(2, true), requested(4, true)));
+
+        assertThat(next(new Membership(raised, 0, change), view, 0)).isNull();
+        assertThat(next(new Membership(raised, 0, null), view, 0)).isNull();
+    }
+
     @Test
     void nothingIsProposedWithoutAReconfig() {
         assertThat(next(new Membership(CURRENT, 0, null), view(learner(2), learner(3)), 0))
