@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterModel {
     static final ResourceNames NAMES = new ResourceNames("ns", "zk");
-    private static final int NODES = 3;
 
     /** A controller that is no Ensemble, and that keeps existing. */
     static final OwnerReference OTHER_OWNER = new OwnerReference("apps/v1", true, true, "StatefulSet", "zk", "other");
@@ -100,6 +99,7 @@ final class ClusterModel {
     Owner owner;
     final SortedSet<Integer> voters = new TreeSet<>();
     final SortedSet<Integer> observers = new TreeSet<>();
+    int nodeCount = 3;
     int highestId;
     long configVersion;
     int level = 1;
@@ -283,11 +283,11 @@ final class ClusterModel {
     }
 
     private String availableNode(int id, Member member) {
-        return IntStream.range(id, id + NODES)
-                .mapToObj(n -> "node" + n % NODES)
+        return IntStream.range(id, id + nodeCount)
+                .mapToObj(n -> "node" + n % nodeCount)
                 .filter(node -> !downNodes.contains(node))
                 .min(Comparator.comparing(node -> isRepelled(member, node)))
-                .orElse("node" + id % NODES);
+                .orElse("node" + id % nodeCount);
     }
 
     /** Synchronizes joining members and members with an empty volume from the quorum. */

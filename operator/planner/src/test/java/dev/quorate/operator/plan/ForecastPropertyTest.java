@@ -71,6 +71,8 @@ class ForecastPropertyTest {
     private static void play(long seed) {
         var random = new SplittableRandom(seed);
         ClusterModel cluster = ForecastTest.running(random.nextInt(1, 6));
+        // A forecast assumes a node for each new Pod. Shared nodes would decide which new member votes.
+        cluster.nodeCount = 40;
         EnsembleSpec initial = cluster.spec;
         cluster.leader = random.nextInt(cluster.voters.size()) + 1;
         var made = new ArrayList<SpecChange>();
