@@ -40,6 +40,7 @@ class LargeFleetTest {
 
     private static final Duration REACTION = Duration.ofSeconds(2);
     private static final int LOST_PODS = 5;
+    private static final int PAGE_SIZE = 200;
 
     /** @param cpuToSettle the operator's CPU time so far */
     private record Cost(
@@ -105,7 +106,12 @@ class LargeFleetTest {
                 .as("writes while idle")
                 .isEmpty();
         List<String> reads = operator.reads().stream().skip(readsToSettle).toList();
-        assertThat(reads).as("lists of a whole cache while idle").noneMatch(read -> read.contains("limit=200"));
+        // NetworkPolicies have no watch, so their metadata is listed three times a minute.
+        assertThat(reads)
+                .as("pages of whole lists while idle")
+                .filteredOn(read -> read.contains("limit=" + PAGE_SIZE))
+                .allMatch(read -> read.contains("/networkpolicies?"))
+                .hasSizeLessThanOrEqualTo(4 * Math.ceilDiv(to, PAGE_SIZE));
         return new Cost(to, cpuToSettle, operator.cpuTime().minus(cpuToSettle), reads.size(), operator.liveHeapBytes());
     }
 
