@@ -22,8 +22,11 @@ enum AcceptedDifference {
     STARVED_LEADER(Reference.ZOOKEEPER) {
         @Override
         Bound bound(FaultSummary faults, Probe probe) {
-            if (probe.position() != LEADER || !faults.starvesLeader()) {
+            if (!faults.starvesLeader()) {
                 return Bound.NONE;
+            }
+            if (probe.position() != LEADER) {
+                return faults.lacksQuorum(voter -> voter == LEADER) ? new Bound(8_000, 0, 0) : Bound.NONE;
             }
             return faults.scenario().tls()
                     ? new Bound(faults.hasLargeWrites() ? 25_000 : 12_000, 1, 0)

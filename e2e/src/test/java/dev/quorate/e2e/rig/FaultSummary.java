@@ -120,7 +120,7 @@ record FaultSummary(Scenario scenario) {
         return (leaderStays && links.connect(position, LEADER)) || lacksQuorum(other -> links.connect(position, other));
     }
 
-    private boolean lacksQuorum(IntPredicate isUnreachable) {
+    boolean lacksQuorum(IntPredicate isUnreachable) {
         long reachable = IntStream.range(0, scenario.voters())
                 .filter(voter ->
                         !isUnreachable.test(voter) && !scenario.events().contains(new Down(voter)))

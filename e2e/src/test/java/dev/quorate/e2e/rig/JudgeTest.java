@@ -10,6 +10,7 @@ import dev.quorate.e2e.rig.ClientEvents.Fate;
 import dev.quorate.e2e.rig.ClientEvents.StalledCrowd;
 import dev.quorate.e2e.rig.MemberEvents.Congestion;
 import dev.quorate.e2e.rig.MemberEvents.CpuLimit;
+import dev.quorate.e2e.rig.MemberEvents.Down;
 import dev.quorate.e2e.rig.MemberEvents.LinkFault;
 import dev.quorate.e2e.rig.MemberEvents.Links;
 import dev.quorate.e2e.rig.MemberEvents.LostConnection;
@@ -150,6 +151,15 @@ class JudgeTest {
 
         given(new Congestion(Links.between(1, ALL), 2, 300, 0));
         assertThat(passes(ZOOKEEPER, atBound, CLEAN)).isFalse();
+    }
+
+    @Test
+    void followersClientsMayWaitForAStarvedLeaderOnlyIfEveryQuorumNeedsIt() throws Exception {
+        given(new CpuLimit(0, 3, 0));
+        assertThat(passes(ZOOKEEPER, outcome(FINE, waited(8_000)), CLEAN)).isFalse();
+        given(new CpuLimit(0, 3, 0), new Down(2));
+        assertThat(passes(ZOOKEEPER, outcome(FINE, waited(8_000)), CLEAN)).isTrue();
+        assertThat(passes(ZOOKEEPER, outcome(FINE, waited(8_001)), CLEAN)).isFalse();
     }
 
     @Test
