@@ -224,6 +224,9 @@ public final class FileStorage implements Storage {
             reader.onAppended(next.entries().size(), next.bytes());
         }
         log.commitBatch();
+        if (log.needsMark()) {
+            store().markNow();
+        }
         long durable = log.end().zxid();
         notifyListener(to -> to.onAppended(first.generation(), durable));
         if (store().freeSpace().recordWrite(log.batchBytes())) {
@@ -237,7 +240,7 @@ public final class FileStorage implements Storage {
         }
     }
 
-    /** No acknowledgment depends on a mark, so appends do not wait for its two fsyncs. */
+    /** No acknowledgment depends on this mark, so appends do not wait for its two fsyncs. */
     private void mark() {
         markIsDue = false;
         WorkQueue.DiskAction write = store().mark();

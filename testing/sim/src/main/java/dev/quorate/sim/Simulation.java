@@ -57,6 +57,8 @@ public final class Simulation {
     /** The share of the runs without TTL znodes in which the members have small heaps of different sizes. */
     private static final double SIZE_LIMIT_SHARE = 0.3;
 
+    private static final double ZEROS_SHARE = 0.3;
+
     private final Schedule schedule;
     private final long durationNs;
     private final SimulationOptions options;
@@ -184,6 +186,11 @@ public final class Simulation {
                 new TwinScenario(ensemble, faults, root.split()),
                 new LastWriteScenario(ensemble, faults, root.split()),
                 migration);
+        SimRandom zerosRandom = root.split();
+        // Tiny limits refuse a request with a sector of data.
+        if (zerosRandom.chance(ZEROS_SHARE) && !options.faults().has(Fault.TINY_LIMITS)) {
+            clients.forEach(client -> client.useZeros(zerosRandom.split()));
+        }
     }
 
     /** Gives the members different values of the settings that affect a write's outcome. */

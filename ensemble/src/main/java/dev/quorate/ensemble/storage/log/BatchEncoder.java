@@ -20,6 +20,7 @@ public final class BatchEncoder {
     private long zxid;
     private long timeMs;
     private int crc;
+    private boolean needsMark;
 
     public BatchEncoder(int batchBytes) {
         maxRetainedBytes = 4 * batchBytes;
@@ -72,7 +73,7 @@ public final class BatchEncoder {
         return Objects.requireNonNull(segment, "No batch has been started");
     }
 
-    /** Returns the encoded batch, padded with zeros to a sector boundary. */
+    /** Returns the encoded batch, padded to a sector boundary. */
     public ByteBuffer finish() {
         int bytes = buffer.position();
         int padding = (int) LogFormat.roundUp(bytes, segment().header.sectorBytes()) - bytes;
@@ -81,7 +82,19 @@ public final class BatchEncoder {
             buffer.put(ZEROS, 0, Math.min(left, ZEROS.length));
         }
         LogFormat.putBatchHeader(buffer, start, bytes - LogFormat.BATCH_HEADER_BYTES, seed(0), checksum);
-        return buffer.flip();
+        buffer.flip();
+        int trailerAt = LogFormat.trailerAt(bytes);
+        boolean hasTrailer = trailerAt < buffer.limit();
+        if (hasTrailer) {
+            LogFormat.putTrailer(buffer, trailerAt, seed(trailerAt), checksum);
+        }
+        needsMark = !hasTrailer && LogFormat.countZeroSectors(buffer, 0, bytes) > 0;
+        return buffer;
+    }
+
+    /** Returns true if the last finished batch has a sector of zeros, but no space for a trailer. */
+    boolean needsMark() {
+        return needsMark;
     }
 
     private void ensureCapacity(int bytes) {

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * firstSector = magic 8 ("QUORLOG1"), crc 4, header of this segment, header of the previous one (zeros if none)
  * header      = sectorBytes 4, segment number 8, previous segment's number 8 (0 if none), base point, salt 8
  * point       = zxid 8, timeMs 8, crc 4 of the preceding record; all 0 at the very start of the log
- * batch       = magic 4 ("QBAT"), crc 4, mark point, body length 4, body
+ * batch       = magic 4 ("QBAT"), crc 4, mark point, body length 4, body, [zeros, trailer]
  * body        = record*
  * record      = seal 4, payload length 4, crc 4, previous record's crc 4, zxid 8, timeMs 8, payload
+ * trailer     = crc 4, number of device sectors of zeros before the trailer's own 4
  * </pre>
  *
  * <p>Every checksum is a CRC32C that is computed with a seed in the checksum's own field:
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * batch.crc        the 32 bytes before the body        the seed of the batch's file position
  * record.crc       the record without its seal         0
  * record.seal      the 32 bytes before the payload     the seed of the record's file position
+ * trailer.crc      the trailer                         the seed of the trailer's file position
  *
  * seed(position) = high 32 bits of ((salt ^ rotateLeft(segment number, 32) ^ position) * 0x9E3779B97F4A7C15)
  * </pre>
@@ -40,10 +42,18 @@ import org.jspecify.annotations.Nullable;
  * from a received snapshot has a base with that snapshot's zxid and time, and crc 0.
  *
  * <p>A batch's mark is the point that the batch follows. The log was durable up to it when the batch was written.
+ *
+ * <p>A trailer lies in the padding, at the end of the first device sector that has space for it, so it is never written
+ * in part. A batch has none if its padding is too short, or if release 0.9.0 or earlier wrote it. Only {@link
+ * DamagedBatch} reads it.
  */
 public final class LogFormat {
     public static final int BATCH_HEADER_BYTES = 32;
     public static final int RECORD_HEADER_BYTES = 32;
+    static final int TRAILER_BYTES = 8;
+    /** The smallest unit that a device writes atomically, whatever the log's own sector size is. */
+    static final int DEVICE_SECTOR_BYTES = 512;
+
     private static final int SEGMENT_HEADER_BYTES = 108;
     private static final int CRC_SLOT = 4;
 
@@ -123,6 +133,47 @@ public final class LogFormat {
 
     static int bodyBytes(ByteBuffer buffer, int at) {
         return buffer.getInt(at + 28);
+    }
+
+    /** Returns the offset of the trailer of a batch whose body ends at {@code bodyEnd}. */
+    static int trailerAt(int bodyEnd) {
+        return (int) roundUp(bodyEnd + TRAILER_BYTES, DEVICE_SECTOR_BYTES) - TRAILER_BYTES;
+    }
+
+    /** Writes the trailer of the batch that starts the buffer. The seed is that of the trailer's file position. */
+    static void putTrailer(ByteBuffer buffer, int at, int seed, Checksum checksum) {
+        buffer.putInt(at + Integer.BYTES, countZeroSectors(buffer, 0, at & -DEVICE_SECTOR_BYTES));
+        checksum.seal(buffer, at, TRAILER_BYTES, at, seed);
+    }
+
+    static boolean isTrailer(ByteBuffer buffer, int at, int seed, Checksum checksum) {
+        return checksum.matches(buffer, at, TRAILER_BYTES, at, seed);
+    }
+
+    static int writtenZeroSectors(ByteBuffer buffer, int trailerAt) {
+        return buffer.getInt(trailerAt + Integer.BYTES);
+    }
+
+    /** Counts the device sectors that overlap the range and hold only zeros. The buffer starts on a sector boundary. */
+    static int countZeroSectors(ByteBuffer buffer, int from, int to) {
+        int count = 0;
+        for (int at = from & -DEVICE_SECTOR_BYTES; from < to && at < to; at += DEVICE_SECTOR_BYTES) {
+            if (isZero(buffer, at, Math.min(at + DEVICE_SECTOR_BYTES, buffer.limit()))) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    static boolean isZero(ByteBuffer buffer, int from, int to) {
+        int at = from;
+        while (at + Long.BYTES <= to && buffer.getLong(at) == 0) {
+            at += Long.BYTES;
+        }
+        while (at < to && buffer.get(at) == 0) {
+            at++;
+        }
+        return at == to;
     }
 
     /** Appends a record and returns its crc. The seed is that of its file position. */

@@ -269,13 +269,14 @@ final class SegmentReader implements Closeable {
     /** Examines the batch at which {@link #nextBatch} has failed. Returns null if it cannot have been acknowledged. */
     @Nullable
     DamagedBatch examineLastBatch(long currentEpoch) throws IOException {
-        ByteBuffer first = slice(Math.clamp(file.size() - position, 0, DamagedBatch.DEVICE_SECTOR_BYTES));
-        if (first == null || DamagedBatch.isZero(first)) {
+        ByteBuffer first = slice(Math.clamp(file.size() - position, 0, LogFormat.DEVICE_SECTOR_BYTES));
+        if (first == null || LogFormat.isZero(first, 0, first.limit())) {
             return null;
         }
         int batchBytes = batchBytes();
-        int bytes = batchBytes < 0 ? Math.clamp(file.size() - position, 0, MAX_SALVAGED_BYTES) : batchBytes;
-        ByteBuffer batch = slice(bytes);
+        long paddedBytes =
+                batchBytes < 0 ? MAX_SALVAGED_BYTES : LogFormat.roundUp(batchBytes, segment.header.sectorBytes());
+        ByteBuffer batch = slice((int) Math.max(batchBytes, Math.min(paddedBytes, file.size() - position)));
         int from = Math.max(badRecord, LogFormat.BATCH_HEADER_BYTES);
         return batch == null
                 ? null

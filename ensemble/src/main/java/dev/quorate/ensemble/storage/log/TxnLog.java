@@ -144,6 +144,11 @@ public final class TxnLog implements Closeable {
         end = encoder.end();
     }
 
+    /** Returns true if damage to the last batch would look like a torn write, unless a mark covers it. */
+    public boolean needsMark() {
+        return encoder.needsMark();
+    }
+
     /**
      * Starts a new segment. After recovery, this leaves a torn write in the previous segment behind.
      *

@@ -119,6 +119,11 @@ public final class SimClient implements SimClientConnection.Inbound {
         workload.addTenants(stream);
     }
 
+    /** Appends zeros to some values, which recovery must not take for unwritten sectors, nor the reverse. */
+    public void useZeros(SimRandom stream) {
+        workload.addZeros(stream);
+    }
+
     /** After some of its writes, another client reads the znode or its parent at once, without a sync. */
     public void readBackThrough(List<SimClient> others, SimRandom stream) {
         onWritten = path -> {

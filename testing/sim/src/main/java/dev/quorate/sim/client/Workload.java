@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Workload {
     static final List<String> ROOTS = List.of("/r", "/q", "/e");
     private static final int MAX_QUEUED = 5;
+    /** Three sectors, so that a batch may have several of zeros, and may end anywhere in one. */
+    private static final int MAX_ZEROS = 3 * 512;
 
     private final SimRandom random;
     private final ClientOptions options;
@@ -27,6 +29,7 @@ final class Workload {
     private @Nullable TtlQuotaWorkload ttlsAndQuotas;
     private @Nullable KeeperWorkload keeperExtensions;
     private @Nullable TenantWorkload tenants;
+    private @Nullable SimRandom zeros;
     private int values;
     private int rootsAsked;
     private int aclsAsked;
@@ -47,6 +50,10 @@ final class Workload {
 
     void addTenants(SimRandom stream) {
         tenants = new TenantWorkload(stream, this::value, user(client));
+    }
+
+    void addZeros(SimRandom stream) {
+        zeros = stream;
     }
 
     /** @param hasLevelTwo tells whether the client's member is at feature level 2 */
@@ -153,7 +160,8 @@ final class Workload {
     }
 
     private String value() {
-        return "c" + client + "-" + ++values;
+        String unique = "c" + client + "-" + ++values;
+        return zeros != null && zeros.chance(0.3) ? unique + "\0".repeat((int) zeros.between(1, MAX_ZEROS)) : unique;
     }
 
     private int version(String path) {

@@ -1,5 +1,7 @@
 package dev.quorate.sim.inject;
 
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.disk.FileCorruption;
@@ -11,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commits a write on a minimal quorum, crashes all members before they mark it, and flips a bit of it on all disks but
+ * Commits a write of zeros on a minimal quorum, crashes all members before they mark it, and flips a bit of it on all disks but
  * one. Then either the intact disk returns last, and the others must not serve without the write. Or the voters that
  * missed the write return last, and the quorum must serve without them.
  */
@@ -37,8 +39,7 @@ public record LastWriteScenario(SimEnsemble ensemble, FaultInjector faults, SimR
             keepDown(member);
         }
         // The first write after a pause is marked at once.
-        write(leader);
-        boolean isWritten = write(leader);
+        boolean isWritten = write(leader, 0) && write(leader, zeroCount());
         ensemble.members().forEach(this::keepDown);
         SimMember intact = random.pick(quorum);
         if (isWritten) {
@@ -58,10 +59,23 @@ public record LastWriteScenario(SimEnsemble ensemble, FaultInjector faults, SimR
         faults.crash(member, false, random);
     }
 
+    /** Draws a length that ends the batch around a sector's end, or anywhere. The last write must have had no data. */
+    private int zeroCount() {
+        Entry empty = ensemble.context().invariants().committed().getLast();
+        int otherBytes = LogFormat.BATCH_HEADER_BYTES
+                + LogFormat.RECORD_HEADER_BYTES
+                + empty.payload().size();
+        int sectorBytes = random.pick(List.of(512, 4096));
+        return random.chance(0.5)
+                ? (int) (sectorBytes * random.between(1, 3) + random.between(-12, 12)) - otherBytes
+                : (int) random.logUniform(1, 10_000);
+    }
+
     /** Returns as soon as the write is answered, or false if it is not, or if another write has followed it. */
-    private boolean write(SimMember leader) {
+    private boolean write(SimMember leader, int zeros) {
         List<Long> answers = new ArrayList<>();
-        leader.submit(new Command.Check("", Command.ANY_VERSION), (zxid, outcome) -> answers.add(zxid));
+        var command = new Command.SetData("/absent", Bytes.utf8("\0".repeat(zeros)), Command.ANY_VERSION);
+        leader.submit(command, (zxid, outcome) -> answers.add(zxid));
         long untilNs = ensemble.nowNs() + SimEnsemble.SECOND_NS;
         while (answers.isEmpty() && ensemble.nowNs() < untilNs) {
             ensemble.runFor(STEP_NS);
