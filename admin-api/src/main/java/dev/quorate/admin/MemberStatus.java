@@ -173,7 +173,7 @@ public record MemberStatus(
      *
      * @param unapplied the ids of the lines that were added, changed or deleted without effect
      * @param separateTrees the ids of the listed servers that have another tree, so that this one refuses clients
-     * @param refused the ids of the unlisted servers to which this leader sends no data; null before release 0.9.0
+     * @param refused the ids of the unlisted servers that get no data from this member, or none on a new link; null before release 0.9.0
      * @param refusedBy the ids of the members that send no data to this unlisted server; null before release 0.9.0
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)

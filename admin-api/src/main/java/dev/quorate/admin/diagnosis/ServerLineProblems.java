@@ -52,10 +52,10 @@ final class ServerLineProblems {
                     Problem.warning(
                             Problem.Code.UnlistedServer,
                             null,
-                            "The leader sends no data to the unlisted "
+                            "No data goes to the unlisted "
                                     + (unlisted.size() == 1 ? "server " : "servers ")
                                     + Words.list(unlisted)
-                                    + ", because peers are not authenticated, and a login, a tenant or an ACL protects the data",
+                                    + ", or none after the next reconnect, because there is no peer key, and a login, a tenant or an ACL protects the data",
                             "Stop a server that you do not know. Otherwise add it with 'quorate members', or list it in the server"
                                     + " lines of all members. A peer key on all servers, or quorate.peerAuth=none, also admits it."));
         }

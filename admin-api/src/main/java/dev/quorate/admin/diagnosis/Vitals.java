@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId empty before bootstrap
  * @param exclusion why the member is excluded from the quorum, or null
  * @param dialFailures empty while the member has a leader
- * @param unlistedServers those that get no data from this member, or this one if it gets none
+ * @param unlistedServers those that get no data from this member on a new link, or this one if it gets none
  * @param divergence null unless it knows that the trees of some members differ
  */
 public record Vitals(

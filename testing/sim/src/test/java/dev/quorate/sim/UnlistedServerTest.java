@@ -52,10 +52,7 @@ class UnlistedServerTest extends TestEnsemble {
         start(4, 1, 2, 3);
         pass(5_000);
         assertThat(status(member(4)).peer().lastLoggedZxid()).isZero();
-        assertThat(Objects.requireNonNull(status(leader()).serverLines())
-                        .unlisted()
-                        .refused())
-                .containsExactly(4);
+        assertThat(refusedBy(leader())).containsExactly(4);
 
         add(4);
         awaitInSync(4);
@@ -77,6 +74,37 @@ class UnlistedServerTest extends TestEnsemble {
         start(4, 1, 2, 3);
         pass(5_000);
         assertThat(member(4).isInSync()).isFalse();
+    }
+
+    @Test
+    void isReportedAsSoonAsItsNextLinkWouldBeRefused() {
+        start(1, 1, 2, 3, 4);
+        start(4, 1, 2, 3);
+        awaitInSync(1, 2, 3, 4);
+        pass(1_000);
+        assertThat(members).allMatch(member -> refusedBy(member).isEmpty());
+
+        long zxid = commit(CLOSE_ROOT);
+        msUntil(() -> members.stream().allMatch(member -> status(member).tree().appliedZxid() >= zxid));
+        assertThat(member(4).isInSync()).isTrue();
+        assertThat(members).map(this::refusedBy).containsExactly(List.of(), List.of(4), List.of(4), List.of());
+
+        member(4).crash(false);
+        msUntil(() -> refusedBy(member(2)).isEmpty());
+    }
+
+    @Test
+    void memberIsNotReportedNorAfterItsRemoval() {
+        start(4, 1, 2, 3);
+        awaitInSync(4);
+        add(4);
+        commit(CLOSE_ROOT);
+        pass(1_000);
+        assertThat(members).allMatch(member -> refusedBy(member).isEmpty());
+
+        commit(new Command.Reconfig("", "4", null, Command.ANY_VERSION));
+        pass(3_000);
+        assertThat(members).allMatch(member -> refusedBy(member).isEmpty());
     }
 
     @Test
@@ -126,6 +154,10 @@ class UnlistedServerTest extends TestEnsemble {
         awaitInSync(1, 2, 3);
         pass(3_000);
         assertThat(status(member(4)).peer().lastLoggedZxid()).isZero();
+    }
+
+    private List<Integer> refusedBy(SimMember member) {
+        return Objects.requireNonNull(status(member).serverLines()).unlisted().refused();
     }
 
     private void add(int id) {

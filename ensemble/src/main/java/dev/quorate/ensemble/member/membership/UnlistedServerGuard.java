@@ -2,23 +2,29 @@ package dev.quorate.ensemble.member.membership;
 
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.member.port.MemberContext;
+import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.member.port.UnlistedServers;
 import dev.quorate.ensemble.member.replica.PeerDriver;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.LowerIds;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Keeps protected data from unauthenticated servers that neither the config file nor the membership lists.
+ * Keeps protected data from servers that neither the config file nor the membership lists, if there is no peer key. A
+ * certificate does not replace the key, because its CA may also serve clients.
  *
  * <p>A new link is <em>restricted</em> until its peer is listed, or this member is in sync and nothing is protected. It is
  * never restricted again. A restricted peer is not invited to join, and can neither fetch log entries nor submit anything.
@@ -30,7 +36,7 @@ public final class UnlistedServerGuard {
                     + " all servers a peer key (quorate.peerKeyFile or QUORATE_PEER_KEY), or set quorate.peerAuth=none";
 
     /**
-     * @param refused the ids of the servers to which this leader sends no data
+     * @param refused the ids of the connected servers that get no data from this member, or none on their next link
      * @param refusedBy the ids of the members that send no data to this server
      */
     public record Report(List<Integer> refused, List<Integer> refusedBy) {}
@@ -44,9 +50,11 @@ public final class UnlistedServerGuard {
     private final PeerDriver driver;
     private final Replica replica;
     private final UnlistedServers policy;
+    private final List<PeerAddress> inFile;
     private final RateLimitedLog warnings;
 
     // Each map has link numbers by member id.
+    private final Map<Integer, Long> links = new TreeMap<>();
     private final Map<Integer, Long> restricted = new TreeMap<>();
     /** The restricted links whose peers this leader has told so. */
     private final Map<Integer, Long> refused = new TreeMap<>();
@@ -58,6 +66,7 @@ public final class UnlistedServerGuard {
         this.driver = driver;
         this.replica = replica;
         policy = context.settings().unlistedServers();
+        inFile = context.settings().seeds();
         warnings = new RateLimitedLog(context.log());
     }
 
@@ -66,12 +75,14 @@ public final class UnlistedServerGuard {
         refused.remove(peer);
         refusedBy.remove(peer);
         if (policy != UnlistedServers.ADMITTED) {
+            links.put(peer, link);
             restricted.put(peer, link);
             update();
         }
     }
 
     public void onLinkDown(int peer, long link) {
+        links.remove(peer, link);
         restricted.remove(peer, link);
         refused.remove(peer, link);
         refusedBy.remove(peer, link);
@@ -118,7 +129,7 @@ public final class UnlistedServerGuard {
             warnings.warn(
                     context.clock().monotonicMs(),
                     LogKey.REFUSED,
-                    "Sending no data to server {}: it is not listed, peers are not authenticated, and a login, a tenant or"
+                    "Sending no data to server {}: it is not listed, there is no peer key, and a login, a tenant or"
                             + " an ACL protects the data. If you do not know that server, stop it. {}",
                     MemberIds.number(peer),
                     WAY_OUT);
@@ -133,7 +144,7 @@ public final class UnlistedServerGuard {
             warnings.warn(
                     context.clock().monotonicMs(),
                     LogKey.REFUSED_BY,
-                    "Member {} sends no data to this server: it is not listed there, peers are not authenticated, and a"
+                    "Member {} sends no data to this server: it is not listed there, there is no peer key, and a"
                             + " login, a tenant or an ACL protects the data. {}",
                     MemberIds.number(peer),
                     WAY_OUT);
@@ -141,17 +152,43 @@ public final class UnlistedServerGuard {
     }
 
     public Report report() {
-        return new Report(List.copyOf(refused.keySet()), List.copyOf(refusedBy.keySet()));
+        PeerView view = driver.view();
+        boolean refusesNewLinks = !links.isEmpty() && view.inSync() && isProtected();
+        List<Integer> unlisted = links.keySet().stream()
+                .filter(peer -> refused.containsKey(peer)
+                        || (refusesNewLinks && !isListed(peer, view) && !wasRemoved(peer, view.configuration())))
+                .toList();
+        return new Report(unlisted, List.copyOf(refusedBy.keySet()));
     }
 
-    /** An accepted reconfig lists its new voters, because it waits for them to be in sync. */
+    /** A removed member serves no clients, so it has nothing to lose with its link. */
+    private static boolean wasRemoved(int peer, Configuration configuration) {
+        return configuration.hasRemoved(peer) && !configuration.hasAlwaysBeenAlone();
+    }
+
+    /**
+     * An accepted reconfig lists its new voters, because it waits for them to be in sync. The transport has checked the
+     * certificate only against the configuration.
+     */
     private boolean isListed(int peer, PeerView view) {
+        if (view.configuration().member(peer) != null) {
+            return true;
+        }
+        List<PeerAddress> ofMembers = PeerAddressBook.addresses(
+                appliedMembers().filter(member -> member.id() == peer).toList());
+        return Stream.concat(inFile.stream(), ofMembers.stream())
+                .anyMatch(address -> address.id() == peer && context.transport().isCertifiedFor(address));
+    }
+
+    /** Returns the members according to the tree, with those of a reconfig in progress. */
+    private Stream<ConfigMember> appliedMembers() {
         Membership applied = replica.tree().membership();
-        List<ConfigMember> wanted = applied == null ? null : applied.wanted();
-        return context.settings().servers().stream().anyMatch(line -> line.id() == peer)
-                || view.configuration().member(peer) != null
-                || (applied != null && applied.configuration().member(peer) != null)
-                || (wanted != null && wanted.stream().anyMatch(member -> member.id() == peer));
+        if (applied == null) {
+            return Stream.empty();
+        }
+        List<ConfigMember> wanted = Objects.requireNonNullElse(applied.wanted(), List.of());
+        Configuration current = applied.configuration();
+        return Stream.concat(current.members().stream(), LowerIds.unmark(wanted, current).stream());
     }
 
     /** A tree that is loading or behind says nothing about the data. */

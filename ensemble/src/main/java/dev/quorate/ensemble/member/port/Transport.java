@@ -45,6 +45,11 @@ public interface Transport {
     /** Tells a peer that it gets no data on this link, for its log and status. Nothing else depends on its arrival. */
     default void announceRefusal(int peer, long link) {}
 
+    /** Returns false if that member has no link, or its link has a certificate that is not valid for that host. */
+    default boolean isCertifiedFor(PeerAddress address) {
+        return true;
+    }
+
     /**
      * The identity that this member sends in a link handshake.
      *

@@ -5,6 +5,7 @@ import static dev.quorate.ensemble.net.peer.PeerHandshake.ACCEPTED;
 import dev.quorate.admin.MemberStatus.DialFailure;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
+import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.net.peer.HandshakeAction.Cause;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -270,6 +271,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
         return dial instanceof Dial.ForInquiry
                 ? shared.tls().checkMember(channel, dialedId(), true, List.of(dial.target()))
                 : shared.tls().checkMember(channel, member, dialedId() != ACCEPTED);
+    }
+
+    boolean isCertifiedFor(PeerAddress address) {
+        return shared.tls().checkMember(channel, address.id(), dialedId() != ACCEPTED, List.of(address)) == null;
     }
 
     @Override

@@ -95,6 +95,11 @@ final class PeerLinks implements PeerConnection.Listener {
         return mismatch != null;
     }
 
+    boolean isCertifiedFor(Transport.PeerAddress address) {
+        var link = links.get(address.id());
+        return link != null && link.connection().isCertifiedFor(address);
+    }
+
     void broadcastWatermark(long zxid) {
         links.values().forEach(link -> link.connection().sendDurableZxid(zxid));
     }

@@ -193,6 +193,11 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
     }
 
     @Override
+    public boolean isCertifiedFor(PeerAddress address) {
+        return links.isCertifiedFor(address);
+    }
+
+    @Override
     public void answerWith(Supplier<TreeInfo> own) {
         admission.setTreeInfo(own);
     }
