@@ -1,7 +1,9 @@
 package dev.quorate.cli.operate;
 
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.ReconfigResponse;
+import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.cli.command.ConfirmOption;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.connect.Admin;
@@ -10,6 +12,12 @@ import dev.quorate.cli.terminal.ExitCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +36,9 @@ import picocli.CommandLine.Option;
     "quorate members --add 'server.4=zk4:2888:3888' --remove 2"
 })
 public final class ChangeMembersCommand extends MembersCommand {
+    private static final String NO_QUORUM = "NewConfigNoQuorum";
+    private static final Pattern LINE_KEY = Pattern.compile("\\s*server\\.(\\d{1,9})\\s*=");
+
     @Option(
             names = "--add",
             paramLabel = "LINE",
@@ -75,8 +86,7 @@ public final class ChangeMembersCommand extends MembersCommand {
         // The version makes sure that the change applies to the configuration that the user has confirmed it for.
         var request = (suppliesAddress ? ReconfigRequest.replacing(add) : ReconfigRequest.incremental(add, remove))
                 .onlyFrom(member.status().configVersion());
-        ReconfigResponse response = Admin.change(
-                member.endpoint(), admin.client().reconfig(member.endpoint().uri(), token, request));
+        ReconfigResponse response = reconfig(admin, member, token, request);
         if (output().isJson()) {
             terminal().printJson(response);
         } else {
@@ -84,8 +94,71 @@ public final class ChangeMembersCommand extends MembersCommand {
         }
     }
 
+    /**
+     * The leader waits only one peer timeout for a new voter, and an unlisted server starts to synchronize only with the
+     * request. So this repeats the request until the timeout, while those voters are connected.
+     */
+    private ReconfigResponse reconfig(Admin admin, Admin.Member first, String token, ReconfigRequest request) {
+        long deadlineNs = System.nanoTime() + admin.timeout().toNanos();
+        for (Admin.Member member = first; ; ) {
+            try {
+                return Admin.change(
+                        member.endpoint(),
+                        admin.client().reconfig(member.endpoint().uri(), token, request));
+            } catch (CliException e) {
+                List<Integer> awaited = newVotersNotInSync(member.status());
+                if (awaited.isEmpty() || !lacksQuorum(e)) {
+                    throw e;
+                }
+                member = admin.serving().getFirst();
+                if (!connected(member.status()).containsAll(awaited)) {
+                    throw e;
+                }
+                if (System.nanoTime() - deadlineNs > 0) {
+                    throw new CliException(
+                            ExitCode.CONFLICT,
+                            "Nothing was changed, because the new voters " + awaited
+                                    + " are connected, but were not in sync in time (" + NO_QUORUM
+                                    + "). Repeat the command, or raise --timeout",
+                            e);
+                }
+            }
+        }
+    }
+
+    private static boolean lacksQuorum(CliException failure) {
+        return failure.getCause() instanceof CompletionException completion
+                && completion.getCause() instanceof RequestRefusedException refused
+                && NO_QUORUM.equals(refused.response().code());
+    }
+
+    private List<Integer> newVotersNotInSync(MemberStatus status) {
+        return add.stream()
+                .filter(line -> !line.toLowerCase(Locale.ROOT).matches("[^;]*:observer\\s*(;.*)?"))
+                .flatMap(line -> Stream.ofNullable(idOf(line)))
+                .filter(id -> !status.voters().contains(id))
+                .filter(id -> status.learners().stream().noneMatch(learner -> learner.id() == id && learner.inSync()))
+                .toList();
+    }
+
+    private static List<Integer> connected(MemberStatus status) {
+        var ids = new ArrayList<Integer>();
+        status.learners().forEach(learner -> ids.add(learner.id()));
+        var lines = status.serverLines();
+        if (lines != null && lines.refused() != null) {
+            ids.addAll(lines.refused());
+        }
+        return ids;
+    }
+
     private boolean isAdded(int id) {
-        return add.stream().anyMatch(line -> line.matches("\\s*server\\." + id + "\\s*=.*"));
+        return add.stream().anyMatch(line -> Objects.equals(idOf(line), id));
+    }
+
+    /** Returns null for an invalid line, which the member reports. */
+    private static @Nullable Integer idOf(String line) {
+        Matcher key = LINE_KEY.matcher(line);
+        return key.lookingAt() ? Integer.valueOf(key.group(1)) : null;
     }
 
     private void confirmRemoval(List<Integer> ids) {
