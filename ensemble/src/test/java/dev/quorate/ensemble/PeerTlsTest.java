@@ -165,6 +165,60 @@ class PeerTlsTest {
     }
 
     @Test
+    void unlistedCertificateGetsNoProtectedDataUntilItIsAdded() throws Exception {
+        var first = startWithClosedZnode();
+        addServerLines("localhost");
+        var joiner = start(2, ca.issue("CN=second", "localhost"), TLS_ONLY);
+        log.awaitMessage("Member 1 sends no data to this server", "no peer key");
+        assertThat(joiner.observe().status().peer().lastLoggedZxid()).isZero();
+
+        first.reconfig("{\"add\": [\"" + serverLines.getLast() + "\"]}");
+        joiner.awaitServing();
+    }
+
+    /** The line is not in the configuration, against which a handshake checks the certificate. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void listedIdGetsNoProtectedDataWithTheCertificateOfAnotherHost(boolean byReconfig) throws Exception {
+        var first = startWithClosedZnode();
+        String line = "server.2=127.0.0.2:%d:1;%d".formatted(FreePorts.next(), FreePorts.next());
+        if (!byReconfig) {
+            servers.stop(first);
+            first = start(1, ca.issue("CN=first", HOST), TLS_ONLY + "\n" + line).awaitServing();
+        }
+        var other = start(2, ca.issue("CN=application", HOST), TLS_ONLY + "\nclientPort=0");
+        log.awaitMessage("Sending no data to server 2");
+        if (byReconfig) {
+            assertThat(first.post("/v1/reconfig", "{\"add\": [\"" + line + "\"]}")
+                            .body())
+                    .contains("NewConfigNoQuorum");
+        }
+        assertThat(other.observe().status().peer().lastLoggedZxid()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unlistedCertificateJoinsAnOpenTreeOrWithTheKey(boolean hasKey) throws Exception {
+        addServerLines(HOST);
+        String settings = TLS_ONLY + "\nstandaloneEnabled=false\n"
+                + (hasKey ? peerKey() + "\nenforce.auth.enabled=true\nenforce.auth.schemes=digest" : "");
+        start(1, ca.issue("CN=first", HOST), settings).awaitServing();
+        var learner = start(2, ca.issue("CN=second", HOST), settings + "\nclientPort=0");
+        assertThat(learner.awaitServing().observe().status().peer().leader()).isEqualTo(1);
+    }
+
+    private RunningMember startWithClosedZnode() throws Exception {
+        addServerLines(HOST);
+        var first = start(1, ca.issue("CN=first", HOST), TLS_ONLY + "\nstandaloneEnabled=false")
+                .awaitServing();
+        try (var clients = new TestClients()) {
+            clients.connect(first.config().clientAddress())
+                    .create("/closed", new byte[1], ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }
+        return first;
+    }
+
+    @Test
     void hostCheckCanBeTurnedOff() throws Exception {
         addServerLines(HOST, HOST);
         var settings = TLS_ONLY + "\nssl.quorum.hostnameVerification=false";

@@ -499,7 +499,7 @@ public final class ConfigReader {
     }
 
     private UnlistedServers unlistedServers(TlsSettings tls) {
-        if (hasChosenPeerAuth(tls)) {
+        if (!secrets.peerKeys().isEmpty() || file.has(Settings.PEER_AUTH)) {
             return UnlistedServers.ADMITTED;
         }
         return requiresLogin(tls) ? UnlistedServers.REFUSED : UnlistedServers.ADMITTED_TO_OPEN_TREE;
