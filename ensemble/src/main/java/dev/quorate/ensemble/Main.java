@@ -5,6 +5,7 @@ import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.container.MissingFileGuard;
+import dev.quorate.ensemble.container.MissingLinesGuard;
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.logging.TerminationLog;
 import dev.quorate.ensemble.net.BindFailure;
@@ -112,6 +113,7 @@ public final class Main {
         }
         Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
         Logging.queueOutputs();
+        MissingLinesGuard.check(config);
         if (container != null) {
             container.guardData(config);
         } else if (!argument.equals(DEV)) {

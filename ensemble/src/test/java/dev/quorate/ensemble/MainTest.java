@@ -52,6 +52,25 @@ class MainTest {
         assertThat(launcher.waitFor()).isEqualTo(2);
     }
 
+    @Test
+    void newMemberThatMustNotBeStandaloneExitsWithoutServerLines(@TempDir Path folder) throws Exception {
+        var config = Files.write(
+                folder.resolve("zoo.cfg"),
+                List.of(
+                        "dataDir=" + folder.resolve("data"),
+                        "clientPort=0",
+                        "clientPortAddress=127.0.0.1",
+                        "admin.enableServer=false",
+                        "standaloneEnabled=false",
+                        "dynamicConfigFile=" + Files.createFile(folder.resolve("zoo.cfg.dynamic"))));
+        var member = new ProcessBuilder(Jvm.running(Main.class.getName(), config.toString()))
+                .redirectErrorStream(true)
+                .start();
+        CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES).execute(member.toHandle()::destroyForcibly);
+        assertThat(member.getInputStream()).asString(UTF_8).contains("no server.N line", "remove standaloneEnabled");
+        assertThat(member.waitFor()).isEqualTo(2);
+    }
+
     /** Fails if a logger is created while the configuration is read, which is before logging is configured. */
     @Test
     void startUpSummaryIsLoggedInTheConfiguredFormat(@TempDir Path folder) throws Exception {

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.container.MissingLinesGuard;
 import dev.quorate.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +51,27 @@ class ServerLinesInFileTest {
         var joiner = servers.start("two", first, second.replace("participant", "observer"));
         member.reconfig("{\"add\": [\"" + second + "\"]}");
         assertThat(joiner.awaitServing().publishedConfig()).contains(first, second);
+    }
+
+    @Test
+    void memberThatMustNotBeStandaloneNeedsALineOrData() throws Exception {
+        servers.writeMyId("one", 1);
+        MissingLinesGuard.check(withoutStandalone("server.1=0.0.0.0:2888:3888"));
+        servers.stop(servers.start("one", servers.serverLine(1), servers.serverLine(2)));
+        assertThatThrownBy(() -> MissingLinesGuard.check(withoutStandalone("")))
+                .as("a start without a quorum leaves no data")
+                .hasMessageContaining("no server.N line");
+
+        var alone = servers.start("one", "clientPort=0");
+        await().atMost(TestEnsemble.LIMIT)
+                .until(() -> alone.observe().status().tree().appliedZxid() != 0);
+        servers.stop(alone);
+        MissingLinesGuard.check(withoutStandalone(""));
+    }
+
+    private Config withoutStandalone(String line) throws Exception {
+        return Config.load(
+                servers.writeConfig("one", "clientPort=0", "standaloneEnabled=false", line), Map.of(), "127.0.0.1");
     }
 
     @Test

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * them or from the environment. {@link #load} creates it.
  *
  * @param servers the {@code server.N} lines in the order of their ids; empty for a standalone member
+ * @param lacksServerLines whether a file has {@code standaloneEnabled=false} and no {@code server.N} line
  * @param noQuorumLimitIsSet whether {@code quorate.noQuorumLimitMs} is set, and so also applies to silent peers
  * @param sasl null if this member does not offer SASL
  * @param warnings problems that do not prevent a start, to be logged once logging is configured
@@ -38,6 +39,7 @@ public record Config(
         Live live,
         Memory memory,
         List<ServerLine> servers,
+        boolean lacksServerLines,
         Ports ports,
         ClientLimits clients,
         boolean noQuorumLimitIsSet,

@@ -114,6 +114,8 @@ public final class ConfigReader {
                 new Config.Live(values, file.liveTexts()),
                 new Config.Memory(budget, file.has(Settings.TREE_BYTES) ? values.get(Settings.TREE_BYTES) : null),
                 members,
+                // With variables, the official image supplies a line for the container itself.
+                servers.isEmpty() && !values.get(Settings.STANDALONE_ENABLED) && !file.isFromVariables(),
                 ports(own, standalone, secureOnly ? secure : null),
                 clients(budget),
                 file.has(Settings.NO_QUORUM_LIMIT_MS),

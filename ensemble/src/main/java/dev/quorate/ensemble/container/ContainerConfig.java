@@ -213,12 +213,7 @@ public final class ContainerConfig {
             file = new ConfigFile(mounted, scripts.below(flags));
             var listed = variables.serverLines();
             boolean wouldServeAlone = listed.size() > 1 && file.servers().isEmpty();
-            boolean addsMembers = wouldServeAlone && image.has(Trait.PREVENTS_SERVING_ALONE);
-            variables.yieldTo(file, mounted, addsMembers ? listed : Map.of());
-            if (wouldServeAlone && !addsMembers) {
-                file.safetyWarning("THIS MEMBER SERVES ALONE: " + mounted
-                        + " lists no members, and replaces the variable that does");
-            }
+            variables.yieldTo(file, mounted, wouldServeAlone ? listed : Map.of());
         }
         if (image.has(Trait.TOLERATES_IGNORED_SECURITY)) {
             IgnoredSecurity.tolerate(file, variables);
@@ -258,14 +253,9 @@ public final class ContainerConfig {
         var signs = new ArrayList<>(EnsembleSigns.inVariables(variables.notUnderstood()));
         signs.addAll(EnsembleSigns.inMounts(mounts.mountPoints()));
         if (!signs.isEmpty()) {
-            var cause = "This container seems to be meant for an ensemble, but the image does not read "
+            file.problem("This container seems to be meant for an ensemble, but the image does not read "
                     + String.join(", ", signs) + ". Set ZOO_MY_ID and ZOO_SERVERS, or mount /conf/zoo.cfg. For a"
-                    + " standalone server, remove what is not read";
-            if (image.has(Trait.PREVENTS_SERVING_ALONE)) {
-                file.problem(cause);
-            } else {
-                file.safetyWarning("THIS MEMBER SERVES ALONE. " + cause);
-            }
+                    + " standalone server, remove what is not read");
         }
     }
 

@@ -40,9 +40,7 @@ public record OwnImage(
         /** Acts like the replaced start scripts: it opens JMX, assumes the id 1, and accepts appended lines. */
         REPLACES_SCRIPTS,
         /** Only warns of a security setting that the replaced image ignores too. */
-        TOLERATES_IGNORED_SECURITY,
-        /** Does not let a member serve alone by mistake. Otherwise, that is only a warning. */
-        PREVENTS_SERVING_ALONE
+        TOLERATES_IGNORED_SECURITY
     }
 
     /** The image that the operator runs. */

@@ -150,20 +150,34 @@ class DropInConfigTest {
                 "ZOO_SERVER=server.1=a:2888:3888 server.2=b:2888:3888",
                 "ZOOKEEPER_SERVER_1=a:2888:3888 & ZOOKEEPER_SERVER_2=b:2888:3888"
             })
-    void ensembleInUnknownVariablesIsRefusedOrWarnedOf(String variables) throws Exception {
+    void ensembleInUnknownVariablesIsRefusedByBothImages(String variables) throws Exception {
         var name = variables.replaceFirst("=.*", "");
         assertThatThrownBy(() -> dropIn(variables.split(" & ", -1)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("does not read " + name);
-        assertThat(operatorsImage(variables.split(" & ", -1)).warnings())
-                .anyMatch(text -> text.startsWith("THIS MEMBER SERVES ALONE") && text.contains(name));
+        assertThatThrownBy(() -> operatorsImage(variables.split(" & ", -1)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("does not read " + name);
     }
 
     @Test
     void variablesOfASingleServerOrOfItsClientsAreNoEnsemble() throws Exception {
-        var config = dropIn(
-                "ZOOKEEPER_ID=1", "ZOOKEEPER_SERVER_1=zk:2888:3888", "ZK_HOSTS=a:2181,b:2181", "SERVER_TIME=12:30:45");
-        assertThat(config.servers()).isEmpty();
+        String[] variables = {
+            "ZOOKEEPER_ID=1", "ZOOKEEPER_SERVER_1=zk:2888:3888", "ZK_HOSTS=a:2181,b:2181", "SERVER_TIME=12:30:45"
+        };
+        assertThat(dropIn(variables).servers()).isEmpty();
+        assertThat(operatorsImage(variables).servers()).isEmpty();
+    }
+
+    @Test
+    void onlyAFileNeedsServerLinesToDisableStandalone() throws Exception {
+        mount("data");
+        MissingLinesGuard.check(dropIn("ZOO_STANDALONE_ENABLED=false"));
+        MissingLinesGuard.check(operatorsImage("ZOO_STANDALONE_ENABLED=false"));
+        write("conf/zoo.cfg", "clientPort=2181\nstandaloneEnabled=false\ndataDir=" + mount("data"));
+        for (var config : List.of(dropIn(), operatorsImage())) {
+            assertThatThrownBy(() -> MissingLinesGuard.check(config)).hasMessageContaining("no server.N line");
+        }
     }
 
     @Test
@@ -178,8 +192,9 @@ class DropInConfigTest {
     void fileWithoutMembersDoesNotHideThoseOfTheVariables() throws Exception {
         write("conf/zoo.cfg", "clientPort=2181\ndataDir=" + mount("data"));
         assertThat(dropIn(THREE, "ZOO_MY_ID=2").servers()).hasSize(3);
-        assertThat(operatorsImage(THREE, "ZOO_MY_ID=2").warnings())
-                .anyMatch(text -> text.startsWith("THIS MEMBER SERVES ALONE"));
+        assertThat(operatorsImage(THREE, "ZOO_MY_ID=2", "QUORATE_PEER_KEY=sixteen bytes or more")
+                        .servers())
+                .hasSize(3);
     }
 
     @ParameterizedTest
