@@ -17,8 +17,8 @@ import org.slf4j.Logger;
  *
  * <ul>
  * <li>A server yields only while its tree has no znodes, which is checked in the same input of the loop that halts it.
- * <li>A member yields only to a tree that has more to lose, or as much and a lower id. It does so only once its own state
- * has lasted, so that the other has no older answer in transit. Two members thus never yield to each other.
+ * <li>A member yields only to a tree that has more to lose, or as much and a lower id. It does so only on a recent answer,
+ * and only once no server can still act on its own earlier state. Members thus never yield in a circle.
  * <li>A server refuses clients beside a used tree, and while it is about to yield.
  * <li>A member proposes nothing after its start while another server may still serve a tree of its own.
  * <li>The wait and the refusal are limited, so that a server that does not answer stops no member.
@@ -28,6 +28,7 @@ final class SeparateTreeGuard {
     private static final int ASK_INTERVAL_MS = 1000;
     private static final int WAIT_LIMIT_MS = 5000;
     private static final int SILENCE_MS = 4000;
+    private static final int MAX_ANSWER_AGE_MS = 2000;
 
     /** The state of this server. Those of a lone member correspond to its {@link TreeUse}. */
     enum State {
@@ -49,6 +50,9 @@ final class SeparateTreeGuard {
     /** The member that this guard protects. */
     interface Local {
         State state();
+
+        /** Returns false if the tree has never had a znode. This server has then never reported more to lose. */
+        boolean hasHadZnodes();
 
         /** Returns whether that server is the leader or a learner of this one. */
         boolean replicatesWith(int id);
@@ -106,7 +110,7 @@ final class SeparateTreeGuard {
     void start() {
         long nowMs = clock.monotonicMs();
         state = local.state();
-        stateSinceMs = nowMs - ASK_INTERVAL_MS; // this process has answered no inquiry yet
+        stateSinceMs = nowMs; // the previous process may have reported another state
         waiting = !others.isEmpty() && state.isAlone();
         waitEndMs = nowMs + WAIT_LIMIT_MS;
         lastTickMs = nowMs;
@@ -209,7 +213,7 @@ final class SeparateTreeGuard {
         if (!answer.separate() && answer.use() != TreeUse.NONE) {
             ensembleSeenMs = nowMs;
         }
-        if (mustYield(other.line, answer) && nowMs - stateSinceMs >= ASK_INTERVAL_MS) {
+        if (mustYield(other.line, answer) && isCurrent(answer, nowMs)) {
             log.warn(
                     "Server {} in the config file has another tree, and this one has no znodes. Restarting with empty data"
                             + " to join that server",
@@ -218,6 +222,15 @@ final class SeparateTreeGuard {
         } else {
             updateRivals(nowMs);
         }
+    }
+
+    /**
+     * Another server may yield to this one's earlier state for as long as an answer counts. A third may yield to that
+     * server for as long again, and so on. Only a later answer shows that its sender is not among them.
+     */
+    private boolean isCurrent(Answer answer, long nowMs) {
+        long settledMs = stateSinceMs + (long) others.size() * MAX_ANSWER_AGE_MS;
+        return answer.ageMs() < MAX_ANSWER_AGE_MS && (!local.hasHadZnodes() || nowMs - answer.ageMs() >= settledMs);
     }
 
     /** If all listed voters yielded to an observer, they would bootstrap a second tree under its cluster id. */

@@ -188,6 +188,11 @@ public final class ServerLineMonitor {
         }
 
         @Override
+        public boolean hasHadZnodes() {
+            return !replica.tree().isUnused();
+        }
+
+        @Override
         public boolean replicatesWith(int id) {
             PeerView view = driver.view();
             return view.leader() == id || view.learners().stream().anyMatch(learner -> learner.id() == id);

@@ -21,8 +21,11 @@ public interface TreeInquiries {
     /** @param alone whether the server is a member that has never had another member beside it */
     record TreeInfo(TreeUse use, boolean alone) {}
 
-    /** @param separate whether the server belongs to another ensemble */
-    record Answer(String clusterId, TreeUse use, boolean separate) {}
+    /**
+     * @param separate whether the server belongs to another ensemble
+     * @param ageMs the server has given the answer at most this long ago
+     */
+    record Answer(String clusterId, TreeUse use, boolean separate, long ageMs) {}
 
     /** Starts to answer the inquiries of other servers. */
     void answerWith(Supplier<TreeInfo> own);

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.peer;
 import dev.quorate.ensemble.member.port.TreeInquiries;
 import dev.quorate.ensemble.member.port.TreeInquiries.Answer;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,25 +13,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inquiry {
     private final Consumer<@Nullable Answer> onDone;
-    private @Nullable Answer answer;
+    private @Nullable PeerHello peerHello;
+    private boolean separate;
+    private long connectingNs;
     private boolean done;
 
     Inquiry(Consumer<@Nullable Answer> onDone) {
         this.onDone = onDone;
     }
 
+    /** The address is resolved, and the peer has not been contacted yet. */
+    void onConnecting() {
+        connectingNs = System.nanoTime();
+    }
+
     void onAuthenticated(PeerHello own, PeerHello peer) {
         String ownId = own.member().clusterId();
         String peerId = peer.member().clusterId();
-        boolean separate = (!ownId.isEmpty() && !peerId.isEmpty() && !ownId.equals(peerId)) || own.isAloneLike(peer);
-        answer = new Answer(peerId, Objects.requireNonNull(peer.tree()).use(), separate);
+        separate = (!ownId.isEmpty() && !peerId.isEmpty() && !ownId.equals(peerId)) || own.isAloneLike(peer);
+        peerHello = peer;
     }
 
     /** The connection has failed or closed. */
     void finish() {
         if (!done) {
             done = true;
-            onDone.accept(answer);
+            onDone.accept(peerHello == null ? null : answer(peerHello));
         }
+    }
+
+    private Answer answer(PeerHello peer) {
+        long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectingNs);
+        return new Answer(
+                peer.member().clusterId(), Objects.requireNonNull(peer.tree()).use(), separate, ageMs);
     }
 }

@@ -147,6 +147,9 @@ final class PeerConnector implements PeerDialer.Connector {
         if (closed || (isLinked.test(peer.id()) && dial instanceof Dial.ForLink)) {
             return;
         }
+        if (dial instanceof Dial.ForInquiry(var _, var inquiry)) {
+            inquiry.onConnecting();
+        }
         int attempt = timeouts.getOrDefault(peer.id(), 0) + 1;
         timeouts.remove(peer.id());
         int timeoutMs = settings.timeoutMs();

@@ -39,6 +39,7 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
             clock,
             new RecordingLogger());
     private State state = State.UNUSED_ALONE;
+    private boolean hasHadZnodes;
 
     @ParameterizedTest
     @CsvSource({
@@ -64,7 +65,8 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
         start(State.UNUSED_ALONE);
         state = then;
         guard.updateState();
-        clock.nowMs += 1000;
+        hasHadZnodes = true;
+        clock.nowMs += 6000;
         answer(other, use, true);
         assertThat(yields).isEqualTo(yielded ? List.of("of " + other) : List.of());
         assertThat(guard.separateTrees()).isEqualTo(refused ? List.of(other) : List.of());
@@ -155,13 +157,29 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
     /** The other server may be about to yield to the tree that this one has just had. */
     @Test
     void treeThatWasJustEmptiedRefusesClientsBeforeItYields() {
+        hasHadZnodes = true;
         start(State.USED_ALONE);
         state = State.UNUSED_ALONE;
         answer(1, TreeUse.UNUSED, true);
         assertThat(yields).isEmpty();
         assertThat(guard.refusesClients()).isTrue();
+        pass(6000);
+        answer(1, TreeUse.UNUSED, true, 1);
+        assertThat(yields)
+                .as("2 s for each of three servers, before the answer")
+                .isEmpty();
         pass(1000);
-        answer(1, TreeUse.UNUSED, true);
+        answer(1, TreeUse.UNUSED, true, 1000);
+        assertThat(yields).containsExactly("of 1");
+    }
+
+    @Test
+    void treeThatNeverHadAZnodeYieldsToTheFirstRecentAnswer() {
+        start(State.UNUSED_ALONE);
+        answer(3, TreeUse.USED, true, 2000);
+        assertThat(yields).isEmpty();
+        assertThat(guard.refusesClients()).isTrue();
+        answer(1, TreeUse.USED, true, 1999);
         assertThat(yields).containsExactly("of 1");
     }
 
@@ -200,7 +218,16 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
     }
 
     private void answer(int id, TreeUse use, boolean separate) {
-        Objects.requireNonNull(asked.remove(id)).accept(new Answer("of " + id, use, separate));
+        answer(id, use, separate, 0);
+    }
+
+    private void answer(int id, TreeUse use, boolean separate, long ageMs) {
+        Objects.requireNonNull(asked.remove(id)).accept(new Answer("of " + id, use, separate, ageMs));
+    }
+
+    @Override
+    public boolean hasHadZnodes() {
+        return hasHadZnodes;
     }
 
     @Override

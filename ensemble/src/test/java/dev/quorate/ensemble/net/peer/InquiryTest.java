@@ -40,7 +40,10 @@ class InquiryTest {
     void answerSaysWhetherTheTreesAreSeparate(String clusterId, boolean alone, boolean separate) throws Exception {
         try (var first = start(1, "a", KEY, true);
                 var second = start(2, clusterId, KEY, alone)) {
-            assertThat(askSecond(first)).contains(new Answer(clusterId, TreeUse.USED, separate));
+            long startNs = System.nanoTime();
+            Answer answer = askSecond(first).orElseThrow();
+            assertThat(answer).isEqualTo(new Answer(clusterId, TreeUse.USED, separate, answer.ageMs()));
+            assertThat(answer.ageMs()).isBetween(0L, (System.nanoTime() - startNs) / 1_000_000);
             assertThat(second.events).isEmpty();
         }
     }

@@ -53,6 +53,6 @@ final class EditedFile implements ServerLineRecord, TreeInquiries {
 
     @Override
     public void ask(Transport.PeerAddress server, Consumer<@Nullable Answer> onDone) {
-        onDone.accept(isLearner.test(server.id()) ? new Answer("", TreeUse.NONE, false) : null);
+        onDone.accept(isLearner.test(server.id()) ? new Answer("", TreeUse.NONE, false, 0) : null);
     }
 }
