@@ -87,6 +87,20 @@ class SeparateTreesTest {
         }
     }
 
+    @Test
+    void unusedTreeRefusesClientsBesideALearnerButDoesNotYieldToIt() throws Exception {
+        useAlone(1, true);
+        servers.writeMyId("two", 2);
+        servers.stop(servers.start("two", "clientPort=0").awaitServing());
+        servers.configure(servers.serverLine(1), servers.serverLine(3));
+        servers.start(1);
+        servers.start(3);
+        servers.awaitServing();
+
+        var unused = servers.start("two", servers.serverLine(2), servers.serverLine(3));
+        await().atMost(LIMIT).until(() -> unused.get("/readyz").contains("separate trees"));
+    }
+
     private CompletableFuture<Server.Restart> startAndWatch(int id) throws Exception {
         servers.start(id);
         var yielded = new CompletableFuture<Server.Restart>();

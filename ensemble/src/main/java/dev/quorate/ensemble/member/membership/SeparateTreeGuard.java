@@ -238,6 +238,7 @@ final class SeparateTreeGuard {
         TreeUse use = answer.use();
         return answer.separate()
                 && use != TreeUse.NONE
+                && use != TreeUse.USED_COPY
                 && !other.observer()
                 && switch (state) {
                     case UNUSED_ALONE -> use != TreeUse.UNUSED || other.id() < id || !listedAsVoter;
@@ -274,6 +275,9 @@ final class SeparateTreeGuard {
                 && answer.use() != TreeUse.NONE
                 && nowMs - other.answeredMs < SILENCE_MS
                 && (state.isAlone() || state == State.LEARNER)
-                && (answer.use() == TreeUse.USED || rivals.contains(other) || mustYield(other.line, answer));
+                && (answer.use() == TreeUse.USED
+                        || answer.use() == TreeUse.USED_COPY
+                        || rivals.contains(other)
+                        || mustYield(other.line, answer));
     }
 }

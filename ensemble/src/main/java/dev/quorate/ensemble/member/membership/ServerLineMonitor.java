@@ -126,9 +126,12 @@ public final class ServerLineMonitor {
         if (isVoter(latest)) {
             return new TreeInfo(use, membership.neverGrew(latest));
         }
+        if (!isSingle(latest)) {
+            return new TreeInfo(use == TreeUse.USED ? use : TreeUse.NONE, false);
+        }
         // The learner of a lone member that was stopped must not keep another tree from serving.
-        boolean mayServe = !isSingle(latest) || driver.view().leader() != 0;
-        return new TreeInfo(use == TreeUse.USED && mayServe ? TreeUse.USED : TreeUse.NONE, false);
+        boolean serves = use == TreeUse.USED && driver.view().leader() != 0;
+        return new TreeInfo(serves ? TreeUse.USED_COPY : TreeUse.NONE, false);
     }
 
     private TreeUse use(Configuration latest) {
@@ -183,7 +186,7 @@ public final class ServerLineMonitor {
             return switch (use(latest)) {
                 case NONE, UNUSED -> State.UNUSED_ALONE;
                 case SESSIONS -> State.SESSIONS_ALONE;
-                case USED -> State.USED_ALONE;
+                case USED, USED_COPY -> State.USED_ALONE;
             };
         }
 

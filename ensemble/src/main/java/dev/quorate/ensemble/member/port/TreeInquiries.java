@@ -15,7 +15,9 @@ public interface TreeInquiries {
         /** It is the only member. Its tree has had znodes, and now has only sessions, as between two uses of a lock. */
         SESSIONS,
         /** It does not give its tree up for another. */
-        USED
+        USED,
+        /** It serves a copy of a lone member's used tree. That member may have emptied the tree since, and yielded. */
+        USED_COPY
     }
 
     /** @param alone whether the server is a member that has never had another member beside it */

@@ -71,12 +71,14 @@ public record PeerHello(
         writeText(member.info().release(), out); // every release ignores the bytes after the fields that it knows
         out.writeBytes(REQUIRED_FLAGS);
         if (tree != null) {
-            // 0.8.0 would take an inquiry with an unknown code for a link.
+            // The last release would take an inquiry with an unknown code for a link.
             boolean onlySessions = tree.use() == TreeUse.SESSIONS;
-            out.writeByte(USE_BY_CODE.indexOf(onlySessions ? TreeUse.USED : tree.use()));
+            boolean isCopy = tree.use() == TreeUse.USED_COPY;
+            out.writeByte(USE_BY_CODE.indexOf(onlySessions || isCopy ? TreeUse.USED : tree.use()));
             out.writeBoolean(tree.alone());
             out.writeBoolean(inquires);
             out.writeBoolean(onlySessions);
+            out.writeBoolean(isCopy);
         }
         return ByteBufUtil.getBytes(out);
     }
@@ -112,6 +114,9 @@ public record PeerHello(
             boolean inquires = tree != null && in.readBoolean();
             if (tree != null && in.isReadable() && in.readBoolean()) {
                 tree = new TreeInfo(TreeUse.SESSIONS, tree.alone());
+            }
+            if (tree != null && in.isReadable() && in.readBoolean()) {
+                tree = new TreeInfo(TreeUse.USED_COPY, tree.alone());
             }
             return new PeerHello(new LocalInfo(id, clusterId, info), start, authenticates, nonce, tree, inquires);
         } catch (IndexOutOfBoundsException tooShort) {

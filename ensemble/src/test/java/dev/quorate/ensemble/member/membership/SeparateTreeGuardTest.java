@@ -46,6 +46,7 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
         "UNUSED_ALONE, 1, UNUSED, true, false",
         "UNUSED_ALONE, 3, UNUSED, false, false",
         "UNUSED_ALONE, 3, USED, true, false",
+        "UNUSED_ALONE, 3, USED_COPY, false, true",
         "UNUSED_ALONE, 1, NONE, false, false",
         "UNUSED_ALONE, 4, USED, false, true",
         "UNUSED_ALONE, 3, SESSIONS, true, false",
@@ -58,6 +59,7 @@ class SeparateTreeGuardTest implements SeparateTreeGuard.Local, TreeInquiries {
         "SETTLED, 1, USED, false, false",
         "USED_ALONE, 1, SESSIONS, false, false",
         "USED_ALONE, 3, USED, false, true",
+        "USED_ALONE, 3, USED_COPY, false, true",
         "USED_ALONE, 1, UNUSED, false, false",
         "USED_ALONE, 1, USED, false, true"
     })

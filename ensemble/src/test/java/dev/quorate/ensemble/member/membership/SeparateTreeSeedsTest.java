@@ -217,7 +217,8 @@ class SeparateTreeSeedsTest {
                         copyIsUsed = other.use == TreeUse.USED;
                     }
                 }
-                leader = clock.nowMs - leaderHeardMs < PEER_TIMEOUT_MS ? leader : null;
+                // A pause of this process is not the leader's silence.
+                leader = clock.nowMs - Math.max(leaderHeardMs, pauseEndMs) < PEER_TIMEOUT_MS ? leader : null;
             }
 
             /** Runs the action in the present process, once that is not paused. */
@@ -250,7 +251,7 @@ class SeparateTreeSeedsTest {
 
             private TreeUse tellUse() {
                 Objects.requireNonNull(guard).updateState();
-                return use != null ? use : leader != null && copyIsUsed ? TreeUse.USED : TreeUse.NONE;
+                return use != null ? use : leader != null && copyIsUsed ? TreeUse.USED_COPY : TreeUse.NONE;
             }
 
             @Override

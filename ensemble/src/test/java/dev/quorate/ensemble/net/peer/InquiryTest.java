@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an inquiry is answered only with authentication, and that it neither makes nor breaks a link. */
@@ -45,6 +46,16 @@ class InquiryTest {
             assertThat(answer).isEqualTo(new Answer(clusterId, TreeUse.USED, separate, answer.ageMs()));
             assertThat(answer.ageMs()).isBetween(0L, (System.nanoTime() - startNs) / 1_000_000);
             assertThat(second.events).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void answerHasTheUseOfTheTree(TreeUse use) throws Exception {
+        try (var first = start(1, "a", KEY, true);
+                var second = start(2, "b", KEY, false)) {
+            second.transport.answerWith(() -> new TreeInfo(use, false));
+            assertThat(askSecond(first)).map(Answer::use).contains(use);
         }
     }
 
