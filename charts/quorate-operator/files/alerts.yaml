@@ -165,6 +165,14 @@ groups:
         annotations:
           summary: Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is not in sync with a quorum
           description: Check that the members reach each other's peer port.
+      - alert: QuorateUnusableFile
+        expr: max by (namespace, quorate_dev_ensemble, quorate_dev_member_id) (quorate_problem{code="UnusableFile"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} cannot reload a secret or TLS file
+          description: The status command names the file. Correct it before the member restarts.
       - alert: QuorateSlowLink
         expr: max by (namespace, quorate_dev_ensemble) (quorate_problem{code="SlowLink"})
         for: 5m

@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * @param dialFailures why the member gets no link to some peers; null before release 0.9.0
  * @param serverLines how the config file compares with the ensemble; null under the operator
  * @param shuttingDown true after SIGTERM, while the member still serves; otherwise absent
+ * @param unusableFiles the secret and TLS files that the member cannot reload; absent if there is none
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 @Builder(style = BuilderStyle.STAGED)
@@ -118,6 +119,9 @@ public record MemberStatus(
         @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
         Boolean shuttingDown,
 
+        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        List<UnusableFile> unusableFiles,
+
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */
@@ -142,6 +146,14 @@ public record MemberStatus(
      * @param host the IP address that its connections come from
      */
     public record Twin(int member, String host) {}
+
+    /**
+     * A secret or TLS file that the member cannot reload.
+     *
+     * @param message the file, the cause and what is in force, without a final period
+     * @param preventsStart whether the member would refuse to start with this file
+     */
+    public record UnusableFile(String message, boolean preventsStart) {}
 
     /**
      * Why the last attempts to connect to a peer have failed.

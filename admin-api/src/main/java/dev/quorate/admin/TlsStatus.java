@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param secureClientPort the number of the client port that accepts only TLS, or 0 if there is none
  * @param clientPort the mode of the client port; {@link #TLS} if the secure port is the only one
  * @param peerPort the mode of the peer port
- * @param adminPort the mode of the admin port; probes and metrics are served in plain text in every mode
+ * @param adminPort the mode of the admin port; the probes are served in plain text in every mode
  * @param dialsWithTls whether the member uses TLS when it connects to a peer
  * @param plainSessions the sessions that are connected to this member in plain text
  * @param tlsSessions the sessions that are connected to this member over TLS
@@ -42,7 +42,7 @@ public record TlsStatus(
      * @param sha256 the fingerprint of the member's certificate
      * @param notAfter when that certificate expires, in ISO 8601
      * @param trustedSha256 the fingerprints of the trusted CAs
-     * @param reloadError why the files on disk are not in use; null if they are
+     * @param reloadError why some files on disk are not in use; null if all are
      */
     public record Loaded(
             String sha256,

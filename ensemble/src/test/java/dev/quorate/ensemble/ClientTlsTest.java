@@ -297,14 +297,14 @@ class ClientTlsTest {
             var second = nextCa.issue("CN=second", HOST);
             var nextClient = nextCa.issue("CN=bob");
             volume.replace(files -> Files.writeString(second.writePem(files).resolve("tls.key"), first.keyPem()));
-            log.awaitMessage(
-                    "Keeping the previous client TLS certificates", "does not belong to the first certificate");
+            log.awaitMessage("Keeping the previous key pair", "does not belong to the first certificate");
             await().atMost(LIMIT).until(() -> loaded(member).reloadError() != null);
             assertThat(member.get("/metrics")).contains("quorate_tls_reload_failed{use=\"client\",} 1.0");
 
             volume.replace(nextCa.request("CN=old").hosts(HOST).expired().issue()::writePem);
-            log.awaitMessage("Keeping the previous client TLS certificates", "the certificate expired at");
-            assertThat(ruok(alice.context(), securePort)).isEqualTo("imok");
+            log.awaitMessage("Keeping the previous key pair", "the certificate expired at");
+            assertThat(ruok(ca.context(nextClient), securePort)).isEqualTo("imok");
+            assertThat(ruok(alice.context(), securePort)).as("its CA is removed").isEmpty();
 
             volume.replace(second::writePem);
             await().atMost(LIMIT).until(() -> loaded(member).reloadError() == null);

@@ -133,6 +133,21 @@ class SaslTest {
         assertThat(digestIdentities(address, "super:first")).containsExactly("digest:super");
     }
 
+    @Test
+    void deletedSuperPasswordAdmitsNoPassword() throws Exception {
+        Path file = Files.writeString(folder.resolve("super"), "leaked\n");
+        String address = start("quorate.superPasswordFile=" + file);
+
+        Files.delete(file);
+
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> !digestIdentities(address, "super:leaked").contains("super:"));
+        assertThat(digestIdentities(address, "super:")).containsExactly("digest:super");
+        for (String password : List.of("leaked", "", "unused")) {
+            assertAuthFails(clients.withPassword(address, "super", password));
+        }
+    }
+
     private List<String> digestIdentities(String address, String credentials) throws Exception {
         try (var client = clients.anonymous(address)) {
             client.addAuthInfo("digest", credentials.getBytes(UTF_8));

@@ -1,5 +1,8 @@
 package dev.quorate.ensemble;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+import dev.quorate.admin.diagnosis.Problem;
+import dev.quorate.admin.diagnosis.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +71,7 @@ class SecretRotationTest {
     }
 
     @Test
-    void tokenWorksAsLongAsAFileHoldsItAndABrokenFileChangesNothing() throws Exception {
+    void tokenWorksAsLongAsAFileHoldsIt() throws Exception {
         try (var servers = new TestEnsemble(folder);
                 var log = new CapturedLog("dev.quorate", Level.TRACE)) {
             var member =
@@ -81,11 +83,48 @@ class SecretRotationTest {
             await().atMost(LIMIT).until(() -> commandStatus(member) == 200);
 
             write("token.alt", "");
-            await().atMost(LIMIT).until(() -> log.contains("Keeping the previous secrets"));
-            assertThat(commandStatus(member)).isEqualTo(200);
-
-            Files.delete(folder.resolve("token.alt"));
             await().atMost(LIMIT).until(() -> commandStatus(member) == 401);
+            log.awaitMessage("token.alt is empty", "No secret of this file is accepted");
+        }
+    }
+
+    @Test
+    void unusableKeyIsReportedAndHoldsBackNoToken() throws Exception {
+        try (var servers = new TestEnsemble(folder)) {
+            write("1.key", OLD_KEY);
+            var member = start(servers, 1, servers.serverLine(1)).awaitServing();
+            var ids = keyIds(member);
+
+            write("1.key", "short");
+            write("token", "another");
+            await().atMost(LIMIT).until(() -> commandStatus(member) == 401);
+
+            assertThat(keyIds(member)).isEqualTo(ids);
+            assertThat(Health.seenBy(status(member)))
+                    .filteredOn(problem -> problem.code() == Problem.Code.UnusableFile)
+                    .singleElement()
+                    .extracting(Problem::withNextStep, STRING)
+                    .contains("1.key is shorter than", "Keeping the previous secret", "next start would fail");
+
+            write("1.key", OLD_KEY);
+            await().atMost(LIMIT).until(() -> status(member).unusableFiles() == null);
+        }
+    }
+
+    /** Editors and deployment tools remove a file before they write it. */
+    @Test
+    void fileThatIsMissingForAMomentRevokesNothing() throws Exception {
+        try (var servers = new TestEnsemble(folder)) {
+            var secrets = servers.load("member", "clientPort=0").secrets();
+            for (int edit = 0; edit < 3; edit++) {
+                Files.delete(folder.resolve("token"));
+                for (int second = 0; second < 4; second++) {
+                    secrets.reload();
+                    assertThat(secrets.adminTokens()).containsExactly("token");
+                }
+                write("token", "token");
+                secrets.reload();
+            }
         }
     }
 
@@ -99,8 +138,11 @@ class SecretRotationTest {
     }
 
     private static List<String> keyIds(RunningMember member) throws Exception {
-        return Objects.requireNonNull(AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class)
-                .peerKeyIds());
+        return status(member).peerKeyIds();
+    }
+
+    private static MemberStatus status(RunningMember member) throws Exception {
+        return AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class);
     }
 
     private void write(String name, String secret) throws Exception {

@@ -97,6 +97,14 @@ final class MemberProblems {
                             "Enlarge its volume, or free space on it. Never delete log files by hand.",
                             "Raise spec.storage.size, or delete data that is not needed.")));
         }
+        for (var file : vitals.unusableFiles()) {
+            problems.add(Problem.warning(
+                    Code.UnusableFile,
+                    member.id(),
+                    member.name() + " has an unusable file: " + file.message(),
+                    platform.choose("Correct the file.", "Correct its Secret.")
+                            + (file.preventsStart() ? " Until then, the member's next start would fail." : "")));
+        }
         return problems;
     }
 

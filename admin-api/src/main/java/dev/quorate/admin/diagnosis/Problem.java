@@ -50,6 +50,7 @@ public record Problem(
         MemberNotInSync(Severity.WARNING),
         NoSpareVoter(Severity.WARNING),
         DiskShort(Severity.WARNING),
+        UnusableFile(Severity.WARNING),
         SlowLink(Severity.WARNING),
         TwinMember(Severity.WARNING),
         UnlistedServer(Severity.WARNING),

@@ -30,10 +30,12 @@ public record Vitals(
         List<Integer> unappliedLines,
         List<Line> separateTrees,
         List<Integer> unlistedServers,
+        List<MemberStatus.UnusableFile> unusableFiles,
         @Nullable Divergence divergence) {
 
     private static final int MAX_CLUSTER_ID_CHARS = 256;
     private static final int MAX_MEMBERS = 128;
+    private static final int MAX_FILES = 16;
     private static final int MAX_HOST_CHARS = 64;
 
     /** Whether a migration keeps clients out. */
@@ -71,6 +73,7 @@ public record Vitals(
                         : lines.unapplied().stream().limit(MAX_MEMBERS).toList(),
                 lines == null ? List.of() : separateTrees(lines),
                 lines == null ? List.of() : unlistedServers(status.id(), lines),
+                unusableFiles(status),
                 divergence(status));
     }
 
@@ -105,6 +108,16 @@ public record Vitals(
                         .limit(MAX_MEMBERS)
                         .map(failure -> new MemberStatus.DialFailure(
                                 failure.member(), failure.kind(), ReplyText.shorten(failure.message())))
+                        .toList();
+    }
+
+    private static List<MemberStatus.UnusableFile> unusableFiles(MemberStatus status) {
+        return status.unusableFiles() == null
+                ? List.of()
+                : status.unusableFiles().stream()
+                        .limit(MAX_FILES)
+                        .map(file ->
+                                new MemberStatus.UnusableFile(ReplyText.shorten(file.message()), file.preventsStart()))
                         .toList();
     }
 

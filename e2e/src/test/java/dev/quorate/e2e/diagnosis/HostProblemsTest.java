@@ -1,5 +1,7 @@
 package dev.quorate.e2e.diagnosis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Files;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.terminal.ExitCode;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stages the problems that no Ensemble can have, and finds them in firing alerts. It needs promtool. */
+/** Stages the problems of plain hosts, and finds them in firing alerts. It needs promtool. */
 @NeedsLinux
 @Tag("full")
 class HostProblemsTest {
@@ -63,6 +65,28 @@ class HostProblemsTest {
             var after = new Prometheus.Scrape();
             after.add(hosts.get(3, "/metrics"), "");
             Prometheus.assertFireAndEnd(List.of("QuorateUnlistedServer"), during, after, folder);
+        }
+    }
+
+    @Test
+    void unusableFileIsReportedUntilItIsCorrected(@TempDir Path folder) throws Exception {
+        try (var hosts = new Hosts(folder)) {
+            hosts.start(1);
+            Path alternate = Files.createFile(folder.resolve("secret.alt"));
+            var during = new Prometheus.Scrape();
+            during.add(
+                    await().atMost(StagedEnsemble.LIMIT)
+                            .until(() -> hosts.get(1, "/metrics"), page -> page.contains("UnusableFile")),
+                    "");
+            assertThat(hosts.quorate(1, "status").out()).contains(alternate.toString(), "next start would fail");
+
+            Files.delete(alternate);
+            var after = new Prometheus.Scrape();
+            after.add(
+                    await().atMost(StagedEnsemble.LIMIT)
+                            .until(() -> hosts.get(1, "/metrics"), page -> !page.contains("UnusableFile")),
+                    "");
+            Prometheus.assertFireAndEnd(List.of("QuorateUnusableFile"), during, after, folder);
         }
     }
 }

@@ -171,7 +171,7 @@ class ProblemTableTest {
                 new Row(List.of(Code.TwinMember), () -> ensemble.startTwin(3), ensemble::stopTwin));
     }
 
-    /** The CLI and the console cannot know what the operator may read. {@link HostProblemsTest} has the other two. */
+    /** The CLI and the console cannot know what the operator may read. {@link HostProblemsTest} has the others. */
     @Test
     void tableHasEveryCode() {
         assertThat(Stream.of(tenantRows(), limitRows(), memberRows(), linkRows())
@@ -181,6 +181,7 @@ class ProblemTableTest {
                         Code.TenantNamespaceUnreadable,
                         Code.SeparateTrees,
                         Code.UnlistedServer,
+                        Code.UnusableFile,
                         Code.ServerLinesNotApplied)));
     }
 

@@ -116,7 +116,7 @@ public final class AdminCommands {
     @Nullable
     CommandResult checkToken(String bearer) {
         if (tokens.get().isEmpty()) {
-            return CommandResult.error(403, "Admin commands are disabled: set quorate.adminTokenFile");
+            return CommandResult.error(403, "Admin commands are disabled: set quorate.adminTokenFile to a usable file");
         }
         return isAccepted(bearer)
                 ? null

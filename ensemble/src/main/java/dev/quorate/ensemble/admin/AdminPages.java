@@ -30,6 +30,7 @@ public final class AdminPages {
      * @param tls called from any thread
      * @param peerKeyIds called from any thread
      * @param dialFailures called from any thread
+     * @param unusableFiles called from any thread
      * @param supportedLevel the highest feature level that this release supports
      */
     public AdminPages(
@@ -39,6 +40,7 @@ public final class AdminPages {
             Supplier<TlsStatus> tls,
             Supplier<List<String>> peerKeyIds,
             Supplier<List<MemberStatus.DialFailure>> dialFailures,
+            Supplier<List<MemberStatus.UnusableFile>> unusableFiles,
             MigrationStatus.Support support,
             MemberStatus.MemoryBudget memoryBudget,
             BuildInfo build,
@@ -46,7 +48,7 @@ public final class AdminPages {
         this.loop = loop;
         this.metricsPage = metricsPage;
         this.statusPage =
-                new StatusPage(build, supportedLevel, settings, tls, peerKeyIds, dialFailures, support, memoryBudget);
+                new StatusPage(build, supportedLevel, settings, tls, peerKeyIds, dialFailures, unusableFiles, support, memoryBudget);
     }
 
     /** Handles one request. The reply may be sent later and from another thread. */

@@ -28,6 +28,7 @@ final class StatusPage {
     private final Supplier<TlsStatus> tls;
     private final Supplier<List<String>> peerKeyIds;
     private final Supplier<List<MemberStatus.DialFailure>> dialFailures;
+    private final Supplier<List<MemberStatus.UnusableFile>> unusableFiles;
     private final MigrationStatus.Support support;
     private final MemberStatus.MemoryBudget memoryBudget;
 
@@ -38,12 +39,14 @@ final class StatusPage {
             Supplier<TlsStatus> tls,
             Supplier<List<String>> peerKeyIds,
             Supplier<List<MemberStatus.DialFailure>> dialFailures,
+            Supplier<List<MemberStatus.UnusableFile>> unusableFiles,
             MigrationStatus.Support support,
             MemberStatus.MemoryBudget memoryBudget) {
         this.memoryBudget = memoryBudget;
         this.support = support;
         this.peerKeyIds = peerKeyIds;
         this.dialFailures = dialFailures;
+        this.unusableFiles = unusableFiles;
         this.tls = tls;
         this.build = build;
         this.supportedLevel = supportedLevel;
@@ -63,6 +66,7 @@ final class StatusPage {
         var change = membership.wanted();
         var exclusion = peer.exclusion();
         var reason = exclusion == null ? null : ExclusionReason.of(exclusion);
+        var unusable = unusableFiles.get();
         return MemberStatusBuilder.memberStatus()
                 .apiVersion(MemberStatus.API_VERSION)
                 .version(build.version())
@@ -126,6 +130,7 @@ final class StatusPage {
                 .dialFailures(dialFailures.get())
                 .serverLines(serverLines(view.status().serverLines()))
                 .shuttingDown(view.shuttingDown() ? true : null)
+                .unusableFiles(unusable.isEmpty() ? null : unusable)
                 .build();
     }
 

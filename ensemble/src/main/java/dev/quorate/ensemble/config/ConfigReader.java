@@ -474,7 +474,8 @@ public final class ConfigReader {
             }
             return secrets.peerKeys().getFirst();
         }
-        if (tls.authenticatesPeers()) {
+        // An unusable key file is a problem already.
+        if (tls.authenticatesPeers() || file.has(Settings.PEER_KEY_FILE)) {
             return null;
         }
         lacksPeerAuth = !authDisabled && !members.stream().allMatch(ServerLine::isLoopback);
@@ -487,8 +488,8 @@ public final class ConfigReader {
             file.problem("Members must authenticate each other: set " + ImageDemands.PEER_KEY
                     + " to the same secret on all of them. Create it with: head -c 32 /dev/urandom | base64");
         } else if (lacksPeerAuth && peerAuthRequired) {
-            file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"
-                    + " /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, use mutual TLS"
+            file.problem("Peer authentication is not configured: give all members the same secret (umask 077;"
+                    + " head -c 32 /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, use mutual TLS"
                     + " (sslQuorum=true without portUnification), or set"
                     + " quorate.peerAuth=none if only members can reach the peer ports");
         } else if (!lacksPeerAuth && (members.size() > 1 || (own == null && !members.isEmpty()))) {

@@ -72,7 +72,8 @@ final class SaslConfigReader {
         var listed = Map.copyOf(jaasUsers);
         SaslSettings.Passwords passwords = user -> {
             if (hasSuperPassword && user.equals(AuthIdentity.SUPER_USER)) {
-                return superPassword.get();
+                String password = superPassword.get();
+                return password.isEmpty() ? null : password; // or a revoked password would admit the empty one
             }
             return listed.containsKey(user) || usersDir == null ? listed.get(user) : readPassword(usersDir, user);
         };

@@ -4,7 +4,6 @@ import dev.quorate.ensemble.audit.AuditLog;
 import dev.quorate.ensemble.auth.SaslService;
 import dev.quorate.ensemble.auth.SaslSettings;
 import dev.quorate.ensemble.config.Config;
-import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.SecretFiles;
 import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.net.peer.PeerTransport;
@@ -30,9 +29,6 @@ public final class SecurityServices implements AutoCloseable {
     private final @Nullable AuditLog audit;
     private final ScheduledExecutorService reloader = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("secrets").daemon().factory());
-
-    /** Why the last reload failed; empty if it succeeded. */
-    private volatile String reloadFailure = "";
 
     /** @param loop runs tasks on the member's loop */
     public SecurityServices(Config config, PeerTransport transport, Executor loop) {
@@ -76,21 +72,18 @@ public final class SecurityServices implements AutoCloseable {
     }
 
     private void reload() {
-        try {
-            if (secrets.reload()) {
-                transport.setKeys(secrets.peerKeys());
-                LOG.info(
-                        "Reloaded the secret files: peerKeyIds={}, adminTokens={}",
-                        transport.keyIds(),
-                        secrets.adminTokens().size());
+        var reported = secrets.unusableFiles();
+        if (secrets.reload()) {
+            transport.setKeys(secrets.peerKeys());
+            LOG.info(
+                    "Reloaded the secret files: peerKeyIds={}, adminTokens={}",
+                    transport.keyIds(),
+                    secrets.adminTokens().size());
+        }
+        for (var file : secrets.unusableFiles()) {
+            if (!reported.contains(file) && !reloader.isShutdown()) {
+                LOG.warn("A secret file is unusable: {}", file.message());
             }
-            reloadFailure = "";
-        } catch (ConfigException unusable) {
-            String failure = String.valueOf(unusable.getMessage());
-            if (!failure.equals(reloadFailure) && !reloader.isShutdown()) {
-                LOG.warn("Keeping the previous secrets: {}", failure.replace("\n", " "));
-            }
-            reloadFailure = failure;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.server;
 
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
@@ -402,6 +403,15 @@ public final class Server implements AutoCloseable {
         return tls.status(clients.securePort(), traffic.plainSessions(), traffic.tlsSessions());
     }
 
+    /** The client and the quorum certificate often share their files. */
+    private List<MemberStatus.UnusableFile> unusableFiles(Config config) {
+        return Stream.concat(
+                        config.secrets().unusableFiles().stream(),
+                        tls.contexts().stream().flatMap(context -> context.unusableFiles().stream()))
+                .distinct()
+                .toList();
+    }
+
     private void onClientPortPublished(int port, boolean moves) {
         if (moves) {
             clients.moveTo(port);
@@ -432,6 +442,7 @@ public final class Server implements AutoCloseable {
                 this::tlsStatus,
                 transport::keyIds,
                 transport::dialFailures,
+                () -> unusableFiles(config),
                 ComponentSettings.migrationSupport(config),
                 ComponentSettings.memoryBudget(config),
                 build,

@@ -290,6 +290,7 @@ class AdminPagesTest {
                         () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null, false),
                         List::of,
                         List::of,
+                        List::of,
                         new MigrationStatus.Support(true, false, false, 1024, null),
                         new MemberStatus.MemoryBudget(900, 300, 100, 10, 30),
                         new BuildInfo("1.2.3", "abc123", ""),

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.tls;
 
+import dev.quorate.admin.MemberStatus.UnusableFile;
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.settings.ClientAuth;
@@ -16,7 +17,6 @@ import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -39,22 +39,22 @@ public final class TlsContext {
     private static final int IDLE_THREAD_SECONDS = 30;
 
     private final String name;
-    private final TlsFiles files;
+    private final TlsReloader reloader;
     private final TlsOptions options;
     private final ThreadPoolExecutor handshakes;
     private final LongAdder outstandingHandshakes = new LongAdder();
     private final LongAdder failedHandshakes = new LongAdder();
 
-    private volatile TlsMaterial material;
     private volatile @Nullable Long lastFailureNs;
-    private volatile @Nullable String reloadError;
 
-    /** @param name {@code client} or {@code quorum} */
-    TlsContext(String name, TlsSettings.Profile profile) {
+    /**
+     * @param name {@code client} or {@code quorum}
+     * @param linksMembers whether the peer port uses this context
+     */
+    TlsContext(String name, TlsSettings.Profile profile, boolean linksMembers) {
         this.name = name;
-        this.files = profile.files();
+        this.reloader = new TlsReloader(profile, linksMembers);
         this.options = profile.options();
-        this.material = profile.initial();
         // Each context has its own threads, so that a burst of clients delays no link between members.
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         handshakes = new ThreadPoolExecutor(
@@ -77,12 +77,17 @@ public final class TlsContext {
     }
 
     public TlsMaterial material() {
-        return material;
+        return reloader.material();
     }
 
-    /** Returns why the files on disk are not in use, or null if they are. */
+    public List<UnusableFile> unusableFiles() {
+        return reloader.unusableFiles();
+    }
+
+    /** Returns why some files on disk are not in use, or null if all are. */
     public @Nullable String reloadError() {
-        return reloadError;
+        var messages = unusableFiles().stream().map(UnusableFile::message).toList();
+        return messages.isEmpty() ? null : String.join(". ", messages);
     }
 
     long outstandingHandshakes() {
@@ -93,40 +98,24 @@ public final class TlsContext {
         return failedHandshakes.sum();
     }
 
-    /** Switches to the files on disk if they have changed and are usable. Blocks. Only one thread may call this. */
+    /** Switches to those files on disk that have changed and are usable. Blocks. Only one thread may call this. */
     void reload() {
-        try {
-            var contents = files.read();
-            // A second reading that differs means that the files were replaced during the first.
-            if (!material.isFrom(contents) && contents.equals(files.read())) {
-                material = parseValid(contents);
-                logLoaded();
-                material.authorityProblems().forEach(problem -> LOG.warn("The {} TLS certificates: {}", name, problem));
-            }
-            if (material.isFrom(contents)) {
-                reloadError = null;
-            }
-        } catch (TlsFileException unusable) {
-            if (!Objects.equals(reloadError, unusable.getMessage())) {
-                LOG.warn("Keeping the previous {} TLS certificates: {}", name, unusable.getMessage());
-            }
-            reloadError = unusable.getMessage();
+        var reported = unusableFiles();
+        if (reloader.reload()) {
+            logLoaded();
+            material()
+                    .authorityProblems()
+                    .forEach(problem -> LOG.warn("The {} TLS certificates: {}", name, problem));
         }
-    }
-
-    private TlsMaterial parseValid(TlsFiles.Contents contents) throws TlsFileException {
-        var parsed = new TlsMaterial(files, contents);
-        var problem = parsed.validityProblem();
-        // If the certificate itself is unchanged, refusing would only hold back new CAs and revocations.
-        if (problem != null && !parsed.certificate().equals(material.certificate())) {
-            var file =
-                    Objects.requireNonNullElse(files.certificate(), files.key().file());
-            throw new TlsFileException(file + " cannot be used: " + problem);
+        for (var file : unusableFiles()) {
+            if (!reported.contains(file)) {
+                LOG.warn("A {} TLS file is unusable: {}", name, file.message());
+            }
         }
-        return parsed;
     }
 
     private void logLoaded() {
+        var material = material();
         var certificate = material.certificate();
         LOG.info(
                 "Loaded the {} TLS certificate: subject={}, notAfter={}, sha256={}, trustedCAs={}",
@@ -155,7 +144,7 @@ public final class TlsContext {
     }
 
     private SSLEngine newEngine(boolean clientMode) {
-        var engine = material.context().createSSLEngine();
+        var engine = material().context().createSSLEngine();
         engine.setUseClientMode(clientMode);
         engine.setEnabledProtocols(options.protocols().toArray(String[]::new));
         if (!options.cipherSuites().isEmpty()) {
@@ -196,7 +185,7 @@ public final class TlsContext {
      * connection.
      */
     void checkStillValid(List<X509Certificate> chain) throws GeneralSecurityException {
-        var current = material;
+        var current = material();
         chain.getFirst().checkValidity();
         for (var certificate : chain) {
             if (current.isRevoked(certificate)) {

@@ -1,5 +1,11 @@
 package dev.quorate.ensemble.net.tls;
 
+import dev.quorate.admin.tls.StoreFiles;
+import dev.quorate.admin.tls.Pem;
+import java.security.cert.X509Certificate;
+import java.security.cert.X509CRL;
+import java.security.KeyStore;
+import java.util.TreeMap;
 import dev.quorate.admin.Utf8;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,8 +43,25 @@ public record TlsFiles(
         }
     }
 
-    /** The content of all files at one moment. */
-    record Contents(Map<Path, ByteBuffer> byPath) {
+    /**
+     * The content of files at one moment.
+     *
+     * @param failures why the other files could not be read
+     */
+    record Contents(Map<Path, ByteBuffer> byPath, Map<Path, String> failures) {
+        Contents only(List<Path> files) {
+            var part = new Contents(new HashMap<>(byPath), new TreeMap<>(failures));
+            part.byPath.keySet().retainAll(files);
+            part.failures.keySet().retainAll(files);
+            return part;
+        }
+
+        void requireReadable() throws TlsFileException {
+            if (!failures.isEmpty()) {
+                throw new TlsFileException(String.join(", and ", failures.values()));
+            }
+        }
+
         byte[] of(Path file) {
             return Objects.requireNonNull(byPath.get(file)).array();
         }
@@ -57,31 +80,57 @@ public record TlsFiles(
     }
 
     /** Opens the files by name, so that it follows a symbolic link that Kubernetes has replaced. */
-    Contents read() throws TlsFileException {
-        var contents = new HashMap<Path, ByteBuffer>();
-        for (var file : paths()) {
-            try {
-                contents.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
-            } catch (NoSuchFileException missing) {
-                throw new TlsFileException(file + " does not exist", missing);
-            } catch (AccessDeniedException denied) {
-                throw new TlsFileException(file + " cannot be read: permission denied", denied);
-            } catch (IOException unreadable) {
-                throw new TlsFileException(file + " cannot be read: " + unreadable.getMessage(), unreadable);
+    Contents read() {
+        var contents = new Contents(new HashMap<>(), new HashMap<>());
+        for (var format : List.of(keyPair(), authorities(), revocations())) {
+            for (var file : format.paths()) {
+                try {
+                    contents.byPath.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
+                } catch (NoSuchFileException missing) {
+                    contents.failures.put(file, file + " does not exist");
+                } catch (AccessDeniedException denied) {
+                    contents.failures.put(file, file + " cannot be read: permission denied");
+                } catch (IOException unreadable) {
+                    contents.failures.put(file, file + " cannot be read: " + unreadable.getMessage());
+                }
             }
         }
-        return new Contents(contents);
+        return contents;
     }
 
-    private List<Path> paths() {
-        return Stream.of(
-                        certificate,
-                        key.file(),
-                        key.passwordFile(),
-                        trust == null ? null : trust.file(),
-                        trust == null ? null : trust.passwordFile(),
-                        revocationLists)
-                .filter(Objects::nonNull)
-                .toList();
+    TlsPart.Format<KeyStore.PrivateKeyEntry> keyPair() {
+        return new TlsPart.Format<>(
+                certificate == null ? key.toString() : certificate + " with " + key,
+                paths(certificate, key.file(), key.passwordFile()),
+                contents -> certificate == null
+                        ? StoreFiles.keys(contents.of(key.file()), contents.password(key))
+                        : List.of(Pem.keyEntry(
+                                contents.of(certificate), contents.of(key.file()), contents.password(key))));
+    }
+
+    TlsPart.Format<X509Certificate> authorities() {
+        var store = trust;
+        return store == null
+                ? none()
+                : new TlsPart.Format<>(
+                        store.toString(),
+                        paths(store.file(), store.passwordFile()),
+                        contents -> StoreFiles.authorities(contents.of(store.file()), contents.password(store)));
+    }
+
+    TlsPart.Format<X509CRL> revocations() {
+        var file = revocationLists;
+        return file == null
+                ? none()
+                : new TlsPart.Format<>(
+                        file.toString(), List.of(file), contents -> Pem.revocationLists(contents.of(file)));
+    }
+
+    private static <T> TlsPart.Format<T> none() {
+        return new TlsPart.Format<>("", List.of(), contents -> List.of());
+    }
+
+    private static List<Path> paths(@Nullable Path... files) {
+        return Stream.of(files).filter(Objects::nonNull).toList();
     }
 }

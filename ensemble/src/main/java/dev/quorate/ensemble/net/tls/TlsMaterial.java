@@ -2,10 +2,7 @@ package dev.quorate.ensemble.net.tls;
 
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.admin.tls.KeyStores;
-import dev.quorate.admin.tls.Pem;
-import dev.quorate.admin.tls.StoreFiles;
 import dev.quorate.ensemble.logging.LogText;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509CRL;
@@ -18,44 +15,51 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys, CAs and revocation lists parsed from one version of the {@link TlsFiles}, and the {@link SSLContext} built
- * from them. Immutable.
- */
+/** The keys, CAs and revocation lists that are in use, and the {@link SSLContext} built from them. Immutable. */
 public final class TlsMaterial {
-    private final TlsFiles.Contents source;
+    private final Parts parts;
     /** Not empty. A key store may have one chain for each key algorithm. */
     private final List<List<X509Certificate>> chains;
 
     private final List<X509Certificate> trusted;
-    private final List<X509CRL> revocationLists;
     private final SSLContext context;
 
-    private interface Parser<T> {
-        T parse() throws GeneralSecurityException, IOException;
-    }
+    /** @param keptAuthorities are trusted although their file no longer has them */
+    record Parts(
+            TlsPart<KeyStore.PrivateKeyEntry> keyPair,
+            TlsPart<X509Certificate> authorities,
+            List<X509Certificate> keptAuthorities,
+            TlsPart<X509CRL> revocations) {}
 
-    TlsMaterial(TlsFiles files, TlsFiles.Contents contents) throws TlsFileException {
-        source = contents;
-        var certificateFile = files.certificate();
-        var keyFiles = certificateFile == null ? files.key().toString() : certificateFile + " with " + files.key();
-        var keys = parse(keyFiles, () -> keys(files, contents));
-        chains = keys.stream()
+    TlsMaterial(TlsFiles files, Parts parts) throws TlsFileException {
+        this.parts = parts;
+        chains = parts.keyPair().items().stream()
                 .map(key -> Arrays.stream(key.getCertificateChain())
                         .map(X509Certificate.class::cast)
                         .toList())
                 .toList();
-        var trust = files.trust();
-        trusted = trust == null
-                ? List.of()
-                : parse(trust, () -> StoreFiles.authorities(contents.of(trust.file()), contents.password(trust)));
-        var lists = files.revocationLists();
-        revocationLists = lists == null ? List.of() : parse(lists, () -> Pem.revocationLists(contents.of(lists)));
-        context = parse(keyFiles, () -> newContext(keys, trusted));
+        trusted = Stream.concat(parts.authorities().items().stream(), parts.keptAuthorities().stream())
+                .toList();
+        try {
+            context = newContext(parts.keyPair().items(), trusted);
+        } catch (GeneralSecurityException | RuntimeException unusable) {
+            throw files.keyPair().failure(unusable);
+        }
     }
 
     public static TlsMaterial load(TlsFiles files) throws TlsFileException {
-        return new TlsMaterial(files, files.read());
+        var contents = files.read();
+        return new TlsMaterial(
+                files,
+                new Parts(
+                        files.keyPair().parse(contents),
+                        files.authorities().parse(contents),
+                        List.of(),
+                        files.revocations().parse(contents)));
+    }
+
+    Parts parts() {
+        return parts;
     }
 
     /** Returns the member's certificate. */
@@ -109,12 +113,8 @@ public final class TlsMaterial {
         return problems;
     }
 
-    boolean isFrom(TlsFiles.Contents contents) {
-        return source.equals(contents);
-    }
-
     boolean isRevoked(X509Certificate certificate) {
-        return revocationLists.stream().anyMatch(list -> list.isRevoked(certificate));
+        return parts.revocations().items().stream().anyMatch(list -> list.isRevoked(certificate));
     }
 
     SSLContext context() {
@@ -132,26 +132,6 @@ public final class TlsMaterial {
         } catch (GeneralSecurityException signedWithAnotherKey) {
             return false;
         }
-    }
-
-    private static <T> T parse(Object file, Parser<T> parser) throws TlsFileException {
-        try {
-            return parser.parse();
-        } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
-            // The JDK's parsers also throw unchecked exceptions for damaged input.
-            var reason = String.valueOf(unusable.getMessage()).replaceAll("\\p{Cc}", " ");
-            throw new TlsFileException(file + " cannot be used: " + reason, unusable);
-        }
-    }
-
-    private static List<KeyStore.PrivateKeyEntry> keys(TlsFiles files, TlsFiles.Contents contents)
-            throws GeneralSecurityException, IOException {
-        byte[] bytes = contents.of(files.key().file());
-        char[] password = contents.password(files.key());
-        var certificateFile = files.certificate();
-        return certificateFile == null
-                ? StoreFiles.keys(bytes, password)
-                : List.of(Pem.keyEntry(contents.of(certificateFile), bytes, password));
     }
 
     /** Each context has its own session cache, so no session is resumed under CAs that were removed since. */

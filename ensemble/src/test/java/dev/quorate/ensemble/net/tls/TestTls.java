@@ -23,7 +23,7 @@ public final class TestTls {
     }
 
     static TlsContext context(TestCa ca, Path folder) throws Exception {
-        return new TlsContext("client", profile(ca, folder, null));
+        return new TlsContext("client", profile(ca, folder, null), false);
     }
 
     private static TlsSettings.Profile profile(TestCa ca, Path folder, TlsFiles.@Nullable Store trusted)

@@ -202,6 +202,7 @@ final class SimulatedMembers {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         null));
     }
 

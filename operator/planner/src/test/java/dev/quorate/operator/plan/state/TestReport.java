@@ -139,6 +139,7 @@ public final class TestReport {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 null);
     }
 }

@@ -1,0 +1,389 @@
+package dev.quorate.ensemble.net.tls;
+
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import dev.quorate.admin.MemberStatus.UnusableFile;
+import dev.quorate.admin.tls.KeyStores;
+import dev.quorate.ensemble.CapturedLog;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.settings.ClientAuth;
+import dev.quorate.testkit.Credential;
+import dev.quorate.testkit.TestCa;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Replaces, empties, deletes and damages a member's secret and TLS files in a drawn order. After each step, exactly the
+ * credentials of a model must work, and the member must name each unusable file. {@code -Dquorate.seeds} runs more seeds.
+ */
+@Tag("integration")
+class ReloadPropertyTest {
+    private static final int SEEDS = Integer.getInteger("quorate.seeds", 3);
+    private static final int STEPS = 60;
+    /** A member does one a second, so these fit into the 10 s that the manual promises. */
+    private static final int RELOADS_PER_STEP = 6;
+
+    private static final List<TestCa> CAS = List.of(new TestCa("first"), new TestCa("second"));
+    private static final Credential EXPIRED =
+            CAS.getFirst().request("CN=expired").expired().issue();
+    private static final List<Credential> PAIRS = List.of(
+            CAS.getFirst().issue("CN=member"),
+            CAS.getFirst().issue("CN=renewed"),
+            CAS.getLast().issue("CN=moved"),
+            EXPIRED);
+    private static final List<Credential> CALLERS =
+            CAS.stream().map(ca -> ca.issue("CN=caller")).toList();
+
+    private enum State {
+        USABLE,
+        EMPTY,
+        DELETED,
+        DAMAGED,
+        /** Reading fails with an I/O error. */
+        FAILING
+    }
+
+    @AutoClose
+    private final CapturedLog log = new CapturedLog("dev.quorate", Level.ERROR);
+
+    private final Path folder;
+    private final List<ModelFile<?>> files = new ArrayList<>();
+    private Random random = new Random(0);
+
+    ReloadPropertyTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, SEEDS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void exactlyTheExpectedCredentialsWork(int seed) throws Exception {
+        random = new Random(seed);
+        var key = new Secret("peer.key", false);
+        var alternateKey = new Secret("peer.key.alt", true);
+        var token = new Secret("admin.token", true);
+        var alternateToken = new Secret("admin.token.alt", true);
+        var superPassword = new Secret("super.password", true);
+        var user = new Secret("users/app", true);
+        var client = new Tls("client", false);
+        var quorum = new Tls("quorum", true);
+        Path zooCfg = Files.writeString(folder.resolve("zoo.cfg"), """
+                dataDir=%1$s/data
+                secureClientPort=2281
+                sslQuorum=true
+                quorate.peerKeyFile=%1$s/peer.key
+                quorate.adminTokenFile=%1$s/admin.token
+                quorate.superPasswordFile=%1$s/super.password
+                quorate.saslUsersDir=%1$s/users
+                """.formatted(folder) + client.lines("ssl") + quorum.lines("ssl.quorum"));
+        Config config = Config.load(zooCfg, Map.of(), "127.0.0.1");
+        var secrets = config.secrets();
+        var passwords = Objects.requireNonNull(Objects.requireNonNull(config.sasl()).passwords());
+        var history = new ArrayList<String>();
+        try (var tls = new MemberTls(config.tls())) {
+            for (int step = 0; step < STEPS; step++) {
+                history.add(change(List.of(client, quorum)));
+                for (int i = 0; i < RELOADS_PER_STEP; i++) {
+                    secrets.reload();
+                    tls.contexts().forEach(TlsContext::reload);
+                }
+                String when = "seed " + seed + " after " + history;
+
+                assertThat(secrets.peerKeys().stream().map(bytes -> new String(bytes, UTF_8)))
+                        .as(when)
+                        .containsExactlyElementsOf(inForce(key, alternateKey));
+                assertThat(secrets.adminTokens()).as(when).isEqualTo(inForce(token, alternateToken));
+                assertThat(secrets.superPassword()).as(when).isEqualTo(String.join("", inForce(superPassword)));
+                assertThat(Stream.ofNullable(passwords.find("super")))
+                        .as(when)
+                        .containsExactlyElementsOf(inForce(superPassword));
+                // A user's file is read at each login, so it has no previous password.
+                assertThat(orNull(() -> passwords.find("app"))).as(when).isEqualTo(user.file.usable());
+                client.check(tls.contexts().getFirst(), when);
+                quorum.check(tls.contexts().getLast(), when);
+
+                var unusable = Stream.of(key, alternateKey, token, alternateToken, superPassword)
+                        .filter(Secret::isUnusable)
+                        .toList();
+                assertThat(secrets.unusableFiles()).as(when).hasSameSizeAs(unusable);
+                unusable.forEach(each -> assertNames(secrets.unusableFiles(), each.file, when));
+                boolean predicted = Stream.concat(
+                                secrets.unusableFiles().stream(),
+                                tls.contexts().stream().flatMap(context -> context.unusableFiles().stream()))
+                        .anyMatch(UnusableFile::preventsStart);
+                assertThat(predicted).as("the start fails, " + when).isEqualTo(!starts(zooCfg));
+            }
+        }
+    }
+
+    /** Sometimes repairs all files, so that a start is not always prevented. */
+    private String change(List<Tls> contexts) throws IOException {
+        if (random.nextInt(8) == 0) {
+            for (var file : files) {
+                file.set(State.USABLE);
+            }
+            for (var context : contexts) {
+                context.key.write(context.certificate.value);
+            }
+            return "repair";
+        }
+        var changes = new ArrayList<String>();
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            var file = pick(files);
+            file.set(random.nextInt(3) == 0 ? State.USABLE : pick(List.of(State.values())));
+            changes.add(file.state + " " + folder.relativize(file.path));
+        }
+        return String.join(" + ", changes);
+    }
+
+    private <T> T pick(List<T> items) {
+        return items.get(random.nextInt(items.size()));
+    }
+
+    private <T> Set<T> some(List<T> items) {
+        return items.stream().filter(item -> random.nextBoolean()).collect(Collectors.toSet());
+    }
+
+    private static List<String> inForce(Secret... secrets) {
+        return Stream.of(secrets)
+                .flatMap(secret -> Stream.ofNullable(secret.expected()))
+                .toList();
+    }
+
+    private static void assertNames(List<UnusableFile> reported, ModelFile<?> file, String when) {
+        assertThat(reported).as(when).anyMatch(each -> each.message().matches(".*\\Q" + file.path + "\\E[ :,].*"));
+    }
+
+    private static boolean starts(Path zooCfg) {
+        try {
+            Config.load(zooCfg, Map.of(), "127.0.0.1");
+            return true;
+        } catch (ConfigException refused) {
+            return false;
+        }
+    }
+
+    private interface Lookup {
+        @Nullable
+        String find() throws IOException;
+    }
+
+    private static @Nullable String orNull(Lookup lookup) {
+        try {
+            return lookup.find();
+        } catch (IOException failsTheLogin) {
+            return null;
+        }
+    }
+
+    /** A file, and what the test has put there. */
+    private final class ModelFile<T> {
+        final Path path;
+        final Supplier<T> draw;
+        final Function<T, String> text;
+        State state = State.USABLE;
+        T value;
+
+        ModelFile(String name, T initial, Supplier<T> draw, Function<T, String> text) throws IOException {
+            this.path = folder.resolve(name);
+            this.draw = draw;
+            this.text = text;
+            this.value = initial;
+            Files.createDirectories(path.getParent());
+            Files.writeString(path, text.apply(initial));
+            files.add(this);
+        }
+
+        void write(T next) throws IOException {
+            Files.deleteIfExists(path);
+            Files.writeString(path, text.apply(next));
+            value = next;
+            state = State.USABLE;
+        }
+
+        void set(State next) throws IOException {
+            Files.deleteIfExists(path);
+            state = next;
+            switch (next) {
+                case USABLE -> write(draw.get());
+                case EMPTY -> Files.createFile(path);
+                case DELETED -> {}
+                case FAILING -> Files.createDirectory(path);
+                case DAMAGED -> {
+                    String whole = text.apply(value);
+                    // Too short for a key, and no UTF-8. A PEM file is cut within its last block.
+                    Files.write(
+                            path,
+                            whole.startsWith("-----")
+                                    ? whole.substring(0, whole.length() - 40).getBytes(UTF_8)
+                                    : new byte[] {'a', (byte) 0xc3, '('});
+                }
+            }
+        }
+
+        @Nullable
+        T usable() {
+            return state == State.USABLE ? value : null;
+        }
+    }
+
+    private final class Secret {
+        final ModelFile<String> file;
+        final boolean isRevocable;
+
+        @Nullable
+        String inForce;
+
+        Secret(String name, boolean isRevocable) throws IOException {
+            Supplier<String> draw = () -> "a secret with the number " + random.nextLong();
+            this.file = new ModelFile<>(name, draw.get(), draw, text -> text + "\n");
+            this.isRevocable = isRevocable;
+            inForce = file.value;
+        }
+
+        @Nullable
+        String expected() {
+            if (file.state == State.USABLE || (isRevocable && file.state != State.FAILING)) {
+                inForce = file.usable();
+            }
+            return inForce;
+        }
+
+        boolean isUnusable() {
+            return file.state != State.USABLE
+                    && !(file.state == State.DELETED && file.path.toString().endsWith(".alt"));
+        }
+    }
+
+    private final class Tls {
+        final boolean linksMembers;
+        final ModelFile<Credential> certificate;
+        final ModelFile<Credential> key;
+        final ModelFile<Set<TestCa>> authorities;
+        final ModelFile<Set<Credential>> revocations;
+
+        Credential presented = PAIRS.getFirst();
+        Set<TestCa> listed = Set.copyOf(CAS);
+        Set<TestCa> trusted = listed;
+        Set<Credential> revoked = Set.of();
+
+        Tls(String name, boolean linksMembers) throws IOException {
+            this.linksMembers = linksMembers;
+            certificate = new ModelFile<>(name + "/tls.crt", presented, () -> pick(PAIRS), Credential::certificatePem);
+            key = new ModelFile<>(name + "/tls.key", presented, () -> pick(PAIRS), Credential::keyPem);
+            authorities = new ModelFile<>(
+                    name + "/ca.crt",
+                    listed,
+                    () -> Set.copyOf(List.of(pick(CAS), pick(CAS))),
+                    set -> CAS.stream().filter(set::contains).map(TestCa::pem).collect(Collectors.joining()));
+            revocations = new ModelFile<>(
+                    name + "/ca.crl",
+                    revoked,
+                    () -> some(CALLERS),
+                    set -> CALLERS.stream()
+                            .map(caller -> set.contains(caller)
+                                    ? caller.issuer().revocationList(caller)
+                                    : caller.issuer().revocationList())
+                            .collect(Collectors.joining()));
+        }
+
+        String lines(String prefix) {
+            return "quorate.%1$s.certFile=%2$s\nquorate.%1$s.keyFile=%3$s\nquorate.%1$s.caFile=%4$s\nquorate.%1$s.crlFile=%5$s\n"
+                    .formatted(prefix, certificate.path, key.path, authorities.path, revocations.path);
+        }
+
+        void check(TlsContext context, String when) throws Exception {
+            Credential pair = certificate.usable();
+            boolean renews = pair != null && pair.equals(key.usable()) && !pair.equals(EXPIRED);
+            presented = renews ? certificate.value : presented;
+            listed = Objects.requireNonNullElse(authorities.usable(), listed);
+            revoked = Objects.requireNonNullElse(revocations.usable(), revoked);
+            var next = new HashSet<>(listed);
+            if (linksMembers && !renews && trusted.contains(presented.issuer())) {
+                next.add(presented.issuer());
+            }
+            trusted = next;
+
+            for (var caller : CALLERS) {
+                boolean admitted = trusted.contains(caller.issuer()) && !revoked.contains(caller);
+                assertThat(connect(context, caller))
+                        .as("%s, caller of %s, %s", context.name(), CAS.indexOf(caller.issuer()), when)
+                        .isEqualTo(admitted ? presented.certificate() : null);
+            }
+            var unusable = Stream.<ModelFile<?>>of(authorities, revocations)
+                    .filter(file -> file.state != State.USABLE)
+                    .toList();
+            assertThat(context.unusableFiles()).as(when).hasSize(unusable.size() + (renews ? 0 : 1));
+            unusable.forEach(file -> assertNames(context.unusableFiles(), file, when));
+        }
+    }
+
+    /** Returns the member's certificate, or null if the member refuses the caller. */
+    private static @Nullable X509Certificate connect(TlsContext context, Credential caller) throws Exception {
+        var own = new KeyStore.PrivateKeyEntry(caller.key(), new X509Certificate[] {caller.certificate()});
+        var trust = KeyStores.trustManager(CAS.stream().map(TestCa::certificate).toList());
+        var callers = SSLContext.getInstance("TLS");
+        callers.init(KeyStores.keyManagers(List.of(own)), new TrustManager[] {trust}, null);
+        var client = callers.createSSLEngine();
+        client.setUseClientMode(true);
+        var server = context.newServerEngine(ClientAuth.NEED);
+        try {
+            var toServer = ByteBuffer.allocate(1 << 16);
+            var toClient = ByteBuffer.allocate(1 << 16);
+            server.beginHandshake();
+            while (server.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
+                advance(client, toClient, toServer);
+                advance(server, toServer, toClient);
+            }
+            context.checkStillValid(Stream.of(server.getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList());
+        } catch (SSLException | GeneralSecurityException refused) {
+            return null;
+        }
+        return (X509Certificate) client.getSession().getPeerCertificates()[0];
+    }
+
+    private static void advance(SSLEngine engine, ByteBuffer received, ByteBuffer sent) throws SSLException {
+        engine.wrap(ByteBuffer.allocate(0), sent);
+        engine.unwrap(received.flip(), ByteBuffer.allocate(1 << 15));
+        received.compact();
+        for (Runnable task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) {
+            task.run();
+        }
+    }
+}
