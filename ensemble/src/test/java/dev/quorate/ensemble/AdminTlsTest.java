@@ -117,6 +117,10 @@ class AdminTlsTest {
             assertThat(get(secure(context, port), Routes.STATUS)).isEmpty();
         }
         assertThat(get(plain(port), Routes.LIVENESS)).startsWith("HTTP/1.1 200");
+        assertThat(get(plain(port), Routes.READINESS)).doesNotStartWith("HTTP/1.1 403");
+        assertThat(get(plain(port), Routes.METRICS)).startsWith("HTTP/1.1 403");
+        assertThat(get(secure(ca.issue("CN=prometheus").context(), port), Routes.METRICS))
+                .startsWith("HTTP/1.1 200");
     }
 
     @Test

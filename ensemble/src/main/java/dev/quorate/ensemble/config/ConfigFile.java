@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigFile {
     private static final String SERVER_PREFIX = "server.";
 
+    /** A forgotten line in another letter case must not remove a protection. */
+    private static final List<Setting<?>> NEED_EXACT_CASE =
+            List.of(Settings.PEER_AUTH, Settings.ADMIN_DETAILS, Settings.ON_DIVERGENCE);
+
     private final Properties lines = new Properties();
     /** The variable that each line comes from, by key. Null for a file. */
     private final @Nullable Map<String, String> variables;
@@ -357,18 +361,33 @@ public final class ConfigFile {
     }
 
     private void checkKey(String key) {
-        if (!key.startsWith(SERVER_PREFIX) && !isRead(key)) {
+        var declared = inDeclaredCase(key);
+        if (!lines.containsKey(declared)) {
+            lines.put(declared, lines.remove(key));
+        } else if (!key.startsWith(SERVER_PREFIX) && !isRead(key)) {
             classify(key, lines.getProperty(key), source(key), lines::getProperty);
         }
     }
 
+    /** Corrects only Quorate's own keys, because ZooKeeper ignores its keys in another letter case. */
+    private static String inDeclaredCase(String key) {
+        return Settings.all().stream()
+                .filter(setting -> setting.key().equalsIgnoreCase(key) && !NEED_EXACT_CASE.contains(setting))
+                .map(Setting::key)
+                .filter(declared -> declared.startsWith("quorate."))
+                .findFirst()
+                .orElse(key);
+    }
+
     /** Adds a setting from a system property. The file takes precedence, as in ZooKeeper. */
     private void addFlag(String flag, Properties flags) {
-        var key = ZooKeeperKeys.keyOfFlag(flag);
+        var key = inDeclaredCase(ZooKeeperKeys.keyOfFlag(flag));
         var value = clean(key, flags.getProperty(flag));
         if (lines.containsKey(key)) {
-            warning("The flag -D" + flag + " has no effect: "
-                    + (variables == null ? "the configuration file" : "a variable") + " sets " + key);
+            if (!lines.getProperty(key).equals(value)) {
+                warning("The flag -D" + flag + " has no effect: "
+                        + (variables == null ? "the configuration file" : "a variable") + " sets " + key);
+            }
         } else if (key.equals(Settings.DYNAMIC_CONFIG_FILE.key())) {
             problem("-D" + flag + ": set " + key + " in the configuration file");
         } else if (isRead(key)) {

@@ -232,7 +232,9 @@ public final class Server implements AutoCloseable {
                 network,
                 adminRoutes(ask, pages, new CommandPages(diagnostics), config),
                 tls.adminPort(),
-                Set.of(Routes.LIVENESS, Routes.READINESS, Routes.METRICS),
+                config.tls().adminNeedsCertificate()
+                        ? Set.of(Routes.LIVENESS, Routes.READINESS)
+                        : Set.of(Routes.LIVENESS, Routes.READINESS, Routes.METRICS),
                 config.memory().budget().migrationBodyBytes());
         metricsHttp = new HttpServer(network, new MetricsRoutes(pages));
     }
