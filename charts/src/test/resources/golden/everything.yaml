@@ -671,6 +671,17 @@ spec:
       for: "5m"
       labels:
         severity: "warning"
+    - alert: "QuorateUnusableFile"
+      annotations:
+        description: "The status command names the file. Correct it before the member\
+          \ restarts."
+        summary: "Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace\
+          \ }}/{{ $labels.quorate_dev_ensemble }} cannot reload a secret or TLS file"
+      expr: "max by (namespace, quorate_dev_ensemble, quorate_dev_member_id) (quorate_problem{code=\"\
+        UnusableFile\"})"
+      for: "5m"
+      labels:
+        severity: "warning"
     - alert: "QuorateSlowLink"
       annotations:
         description: "kubectl quorate status names the two members. Check the network\

@@ -304,7 +304,9 @@ class ClientTlsTest {
             volume.replace(nextCa.request("CN=old").hosts(HOST).expired().issue()::writePem);
             log.awaitMessage("Keeping the previous key pair", "the certificate expired at");
             assertThat(ruok(ca.context(nextClient), securePort)).isEqualTo("imok");
-            assertThat(ruok(alice.context(), securePort)).as("its CA is removed").isEmpty();
+            assertThat(ruok(alice.context(), securePort))
+                    .as("its CA is removed")
+                    .isEmpty();
 
             volume.replace(second::writePem);
             await().atMost(LIMIT).until(() -> loaded(member).reloadError() == null);

@@ -1,14 +1,14 @@
 package dev.quorate.ensemble;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
-import dev.quorate.admin.diagnosis.Problem;
-import dev.quorate.admin.diagnosis.Health;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.diagnosis.Health;
+import dev.quorate.admin.diagnosis.Problem;
 import dev.quorate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.quorate.e2e.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.e2e.membership.Hosts;
 import dev.quorate.testkit.NeedsLinux;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
@@ -78,7 +78,7 @@ class HostProblemsTest {
                     await().atMost(StagedEnsemble.LIMIT)
                             .until(() -> hosts.get(1, "/metrics"), page -> page.contains("UnusableFile")),
                     "");
-            assertThat(hosts.quorate(1, "status").out()).contains(alternate.toString(), "next start would fail");
+            assertThat(hosts.quorate(1, "status").output()).contains(alternate.toString(), "next start would fail");
 
             Files.delete(alternate);
             var after = new Prometheus.Scrape();

@@ -47,8 +47,8 @@ public final class AdminPages {
             int supportedLevel) {
         this.loop = loop;
         this.metricsPage = metricsPage;
-        this.statusPage =
-                new StatusPage(build, supportedLevel, settings, tls, peerKeyIds, dialFailures, unusableFiles, support, memoryBudget);
+        this.statusPage = new StatusPage(
+                build, supportedLevel, settings, tls, peerKeyIds, dialFailures, unusableFiles, support, memoryBudget);
     }
 
     /** Handles one request. The reply may be sent later and from another thread. */

@@ -98,8 +98,7 @@ public final class ConfigReader {
         checkPeerType(own);
         checkSessionTimeouts();
         checkDirectoriesExist();
-        var sasl = new SaslConfigReader(file, values, inline == null ? Map.of() : inline.saslUsers())
-                .read(secrets::superPassword);
+        var sasl = new SaslConfigReader(file, values, secrets, inline == null ? Map.of() : inline.saslUsers()).read();
         ClientAuthChecks.check(file, values, sasl != null);
         var secure = secureClientAddress(own);
         boolean secureOnly = secure != null && hasNoPlainPort(own, secure.getPort());

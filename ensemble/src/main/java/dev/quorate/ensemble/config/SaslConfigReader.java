@@ -32,25 +32,23 @@ final class SaslConfigReader {
 
     private final ConfigFile file;
     private final SettingValues values;
+    private final SecretFiles secrets;
     private final Map<String, String> jaasUsers = new HashMap<>();
     private boolean hasPasswordModule;
     private @Nullable KerberosService kerberos;
 
     /** @param users further DIGEST-MD5 users, with their passwords */
-    SaslConfigReader(ConfigFile file, SettingValues values, Map<String, String> users) {
+    SaslConfigReader(ConfigFile file, SettingValues values, SecretFiles secrets, Map<String, String> users) {
+        this.secrets = secrets;
         jaasUsers.putAll(users);
         hasPasswordModule = !users.isEmpty();
         this.file = file;
         this.values = values;
     }
 
-    /**
-     * Returns null if no mechanism is configured.
-     *
-     * @param superPassword returns the content of {@code quorate.superPasswordFile}
-     */
+    /** Returns null if no mechanism is configured. */
     @Nullable
-    SaslSettings read(Supplier<String> superPassword) {
+    SaslSettings read() {
         readJaasSection().forEach(this::addModule);
         if (file.has(Settings.KERBEROS_KEYTAB)) {
             addKerberos(values.get(Settings.KERBEROS_KEYTAB).toString(), KerberosService.ANY_PRINCIPAL);
@@ -72,7 +70,7 @@ final class SaslConfigReader {
         var listed = Map.copyOf(jaasUsers);
         SaslSettings.Passwords passwords = user -> {
             if (hasSuperPassword && user.equals(AuthIdentity.SUPER_USER)) {
-                String password = superPassword.get();
+                String password = secrets.superPassword();
                 return password.isEmpty() ? null : password; // or a revoked password would admit the empty one
             }
             return listed.containsKey(user) || usersDir == null ? listed.get(user) : readPassword(usersDir, user);
@@ -155,14 +153,9 @@ final class SaslConfigReader {
         }
         try {
             Path keytabFile = Path.of(keytab.replaceFirst("^(?i)file:", ""));
-            byte[] content = Files.readAllBytes(keytabFile);
-            if (content.length < 2 || content[0] != 5) {
-                file.problem("The file " + keytab + " is not a keytab");
-                return;
+            if (check(() -> keytabProblem(keytabFile))) {
+                kerberos = new KerberosService(principal, keytabFile);
             }
-            kerberos = new KerberosService(principal, keytabFile);
-        } catch (IOException unreadable) {
-            file.problem("Cannot read the keytab " + keytab + ": " + describe(unreadable));
         } catch (InvalidPathException invalid) {
             file.problem("The JAAS option keyTab is not a path: " + keytab);
         } catch (IllegalArgumentException unusable) {
@@ -170,14 +163,33 @@ final class SaslConfigReader {
         }
     }
 
+    private static @Nullable String keytabProblem(Path keytab) {
+        try {
+            byte[] content = Files.readAllBytes(keytab);
+            return content.length < 2 || content[0] != 5 ? "The file " + keytab + " is not a keytab" : null;
+        } catch (IOException unreadable) {
+            return "Cannot read the keytab " + keytab + ": " + describe(unreadable);
+        }
+    }
+
+    /** Checks a file now and while the member runs. Returns whether it is usable now. */
+    private boolean check(Supplier<@Nullable String> problem) {
+        secrets.alsoCheck(problem);
+        String found = problem.get();
+        if (found != null) {
+            file.problem(found);
+        }
+        return found == null;
+    }
+
     private @Nullable Path usersDir() {
         if (!file.has(Settings.SASL_USERS_DIR)) {
             return null;
         }
         Path directory = values.get(Settings.SASL_USERS_DIR);
-        if (!Files.isDirectory(directory) || !Files.isReadable(directory)) {
-            file.problem(Settings.SASL_USERS_DIR + " " + directory + " is not a readable directory");
-        }
+        check(() -> Files.isDirectory(directory) && Files.isReadable(directory)
+                ? null
+                : Settings.SASL_USERS_DIR + " " + directory + " is not a readable directory");
         return directory;
     }
 

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class SecretFiles {
 
     private final List<String> inlinePeerKeys;
     private final List<SecretFile> files = new ArrayList<>();
+    private final List<Supplier<@Nullable String>> otherChecks = new ArrayList<>();
     private List<SecretFile.Reading> applied = List.of();
     private volatile Contents contents;
     private volatile List<UnusableFile> unusable = List.of();
@@ -62,7 +64,9 @@ public final class SecretFiles {
             }
         }
         contents = apply(read());
-        applied.stream().flatMap(reading -> Stream.ofNullable(reading.problem())).forEach(file::problem);
+        applied.stream()
+                .flatMap(reading -> Stream.ofNullable(reading.problem()))
+                .forEach(file::problem);
         if (contents.peerKeys().stream().limit(1).anyMatch(SecretFiles::hasByteOrderMark)) {
             file.warning("The key in " + file.text(Settings.PEER_KEY_FILE) + " starts with a byte order mark, which"
                     + " counts as part of the key: give every member an exact copy of this file");
@@ -86,13 +90,18 @@ public final class SecretFiles {
         return contents.superPassword().stream().findFirst().orElse("");
     }
 
+    /** Also reports a file that is read at each login. The check returns what would prevent a start, or null. */
+    void alsoCheck(Supplier<@Nullable String> check) {
+        otherChecks.add(check);
+    }
+
     public List<UnusableFile> unusableFiles() {
         return unusable;
     }
 
     /** Whether {@link #reload} has anything to read. */
     public boolean hasFiles() {
-        return !files.isEmpty();
+        return !files.isEmpty() || !otherChecks.isEmpty();
     }
 
     /** Reads the files again, and returns whether a secret has changed. May block. Only one thread may call this. */
@@ -116,8 +125,11 @@ public final class SecretFiles {
             files.get(i).apply(readings.get(i));
         }
         applied = readings;
-        unusable = files.stream()
-                .flatMap(file -> Stream.ofNullable(file.unusable()))
+        unusable = Stream.concat(
+                        files.stream().flatMap(file -> Stream.ofNullable(file.unusable())),
+                        otherChecks.stream()
+                                .flatMap(check -> Stream.ofNullable(check.get()))
+                                .map(problem -> new UnusableFile(problem, true)))
                 .toList();
         return new Contents(
                 inlinePeerKeys.isEmpty() ? secretsFor(Settings.PEER_KEY_FILE) : inlinePeerKeys,

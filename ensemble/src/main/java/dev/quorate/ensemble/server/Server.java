@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.server;
 
-import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.BuildInfo;
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.admin.AdminCommands;

@@ -464,8 +464,11 @@ public final class Settings {
             DEMAND,
             "false",
             "Requires HTTPS on the admin port, except for `/livez`, `/readyz` and `/metrics`.");
-    public static final Setting<Boolean> ADMIN_NEED_CLIENT_AUTH =
-            define("admin.needClientAuth", DEMAND, "false", "Requires a certificate from a CA of the peers for HTTPS. With `admin.forceHttps`, only `/livez` and `/readyz` then answer without one.");
+    public static final Setting<Boolean> ADMIN_NEED_CLIENT_AUTH = define(
+            "admin.needClientAuth",
+            DEMAND,
+            "false",
+            "Requires a certificate from a CA of the peers for HTTPS. With `admin.forceHttps`, only `/livez` and `/readyz` then answer without one.");
 
     // Administration and the process.
     public static final Setting<Set<String>> WORDS = define(

@@ -199,7 +199,8 @@ class AdminCommandsTest {
                     .startsWith("401 ");
         }
         assertThat(post(view(RoleName.LEADING, 1, true), "", "/v1/handover", ""))
-                .isEqualTo("403 {\"error\":\"Admin commands are disabled: set quorate.adminTokenFile to a usable file\"}\n");
+                .isEqualTo(
+                        "403 {\"error\":\"Admin commands are disabled: set quorate.adminTokenFile to a usable file\"}\n");
         assertThat(handedOver).isEmpty();
     }
 

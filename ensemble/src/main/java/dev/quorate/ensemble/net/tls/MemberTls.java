@@ -29,7 +29,9 @@ public final class MemberTls implements AutoCloseable {
     public MemberTls(TlsSettings settings) {
         this.settings = settings;
         this.client = settings.client() == null ? null : new TlsContext("client", settings.client(), false);
-        this.quorum = settings.quorum() == null ? null : new TlsContext("quorum", settings.quorum(), settings.peerPort() != PortMode.PLAIN);
+        this.quorum = settings.quorum() == null
+                ? null
+                : new TlsContext("quorum", settings.quorum(), settings.peerPort() != PortMode.PLAIN);
     }
 
     /** Starts to reload the files. Without TLS, no thread is created. */

@@ -103,9 +103,7 @@ public final class TlsContext {
         var reported = unusableFiles();
         if (reloader.reload()) {
             logLoaded();
-            material()
-                    .authorityProblems()
-                    .forEach(problem -> LOG.warn("The {} TLS certificates: {}", name, problem));
+            material().authorityProblems().forEach(problem -> LOG.warn("The {} TLS certificates: {}", name, problem));
         }
         for (var file : unusableFiles()) {
             if (!reported.contains(file)) {

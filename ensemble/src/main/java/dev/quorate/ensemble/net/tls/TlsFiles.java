@@ -1,22 +1,22 @@
 package dev.quorate.ensemble.net.tls;
 
-import dev.quorate.admin.tls.StoreFiles;
-import dev.quorate.admin.tls.Pem;
-import java.security.cert.X509Certificate;
-import java.security.cert.X509CRL;
-import java.security.KeyStore;
-import java.util.TreeMap;
 import dev.quorate.admin.Utf8;
+import dev.quorate.admin.tls.Pem;
+import dev.quorate.admin.tls.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -52,7 +52,8 @@ final class TlsReloader {
             var invalid = next.validityProblem();
             if (invalid != null && !next.certificate().equals(before.certificate())) {
                 preventsStart = false;
-                var file = Objects.requireNonNullElse(files.certificate(), files.key().file());
+                var file = Objects.requireNonNullElse(
+                        files.certificate(), files.key().file());
                 throw new TlsFileException(file + " cannot be used: " + invalid);
             }
             material = next;

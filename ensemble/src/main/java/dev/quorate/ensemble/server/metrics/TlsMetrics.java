@@ -34,7 +34,7 @@ public final class TlsMetrics {
         var uses = out.labeled(contexts, List.of("use"), context -> List.of(context.name()));
         uses.gauge(
                 "quorate_tls_reload_failed",
-                "1 if the certificate files on disk are unusable and the previous ones are in use, otherwise 0.",
+                "1 if a TLS file on disk is unusable and its previous content is in use, otherwise 0.",
                 context -> context.reloadError() == null ? 0 : 1);
         uses.counter(
                 "quorate_tls_handshake_failures_total",

@@ -1,13 +1,10 @@
 package dev.quorate.ensemble.net.tls;
 
-import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import dev.quorate.admin.MemberStatus.UnusableFile;
 import dev.quorate.admin.tls.KeyStores;
-import dev.quorate.ensemble.CapturedLog;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.settings.ClientAuth;
@@ -17,11 +14,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,10 +33,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
+import javax.security.auth.kerberos.KerberosPrincipal;
+import javax.security.auth.kerberos.KeyTab;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,9 +75,6 @@ class ReloadPropertyTest {
         FAILING
     }
 
-    @AutoClose
-    private final CapturedLog log = new CapturedLog("dev.quorate", Level.ERROR);
-
     private final Path folder;
     private final List<ModelFile<?>> files = new ArrayList<>();
     private Random random = new Random(0);
@@ -99,9 +97,11 @@ class ReloadPropertyTest {
         var alternateToken = new Secret("admin.token.alt", true);
         var superPassword = new Secret("super.password", true);
         var user = new Secret("users/app", true);
+        var keytab = new Keytab();
         var client = new Tls("client", false);
         var quorum = new Tls("quorum", true);
-        Path zooCfg = Files.writeString(folder.resolve("zoo.cfg"), """
+        Path zooCfg = Files.writeString(
+                folder.resolve("zoo.cfg"), """
                 dataDir=%1$s/data
                 secureClientPort=2281
                 sslQuorum=true
@@ -109,10 +109,12 @@ class ReloadPropertyTest {
                 quorate.adminTokenFile=%1$s/admin.token
                 quorate.superPasswordFile=%1$s/super.password
                 quorate.saslUsersDir=%1$s/users
+                quorate.kerberosKeytab=%1$s/keytab
                 """.formatted(folder) + client.lines("ssl") + quorum.lines("ssl.quorum"));
         Config config = Config.load(zooCfg, Map.of(), "127.0.0.1");
         var secrets = config.secrets();
-        var passwords = Objects.requireNonNull(Objects.requireNonNull(config.sasl()).passwords());
+        var passwords =
+                Objects.requireNonNull(Objects.requireNonNull(config.sasl()).passwords());
         var history = new ArrayList<String>();
         try (var tls = new MemberTls(config.tls())) {
             for (int step = 0; step < STEPS; step++) {
@@ -133,14 +135,21 @@ class ReloadPropertyTest {
                         .containsExactlyElementsOf(inForce(superPassword));
                 // A user's file is read at each login, so it has no previous password.
                 assertThat(orNull(() -> passwords.find("app"))).as(when).isEqualTo(user.file.usable());
+                keytab.check(when);
                 client.check(tls.contexts().getFirst(), when);
                 quorum.check(tls.contexts().getLast(), when);
 
-                var unusable = Stream.of(key, alternateKey, token, alternateToken, superPassword)
-                        .filter(Secret::isUnusable)
+                var unusable = Stream.<ModelFile<?>>of(
+                                key.file,
+                                alternateKey.file,
+                                token.file,
+                                alternateToken.file,
+                                superPassword.file,
+                                keytab.file)
+                        .filter(ModelFile::isUnusable)
                         .toList();
                 assertThat(secrets.unusableFiles()).as(when).hasSameSizeAs(unusable);
-                unusable.forEach(each -> assertNames(secrets.unusableFiles(), each.file, when));
+                unusable.forEach(file -> assertNames(secrets.unusableFiles(), file, when));
                 boolean predicted = Stream.concat(
                                 secrets.unusableFiles().stream(),
                                 tls.contexts().stream().flatMap(context -> context.unusableFiles().stream()))
@@ -150,7 +159,7 @@ class ReloadPropertyTest {
         }
     }
 
-    /** Sometimes repairs all files, so that a start is not always prevented. */
+    /** Sometimes repairs all files, so that a start is not always prevented, or renews a certificate and its CA. */
     private String change(List<Tls> contexts) throws IOException {
         if (random.nextInt(8) == 0) {
             for (var file : files) {
@@ -160,6 +169,13 @@ class ReloadPropertyTest {
                 context.key.write(context.certificate.value);
             }
             return "repair";
+        }
+        if (random.nextInt(5) == 0) {
+            var context = pick(contexts);
+            context.certificate.set(State.USABLE);
+            context.key.write(random.nextBoolean() ? context.certificate.value : pick(PAIRS));
+            context.authorities.write(Set.of(context.certificate.value.issuer()));
+            return "renew " + folder.relativize(context.key.path);
         }
         var changes = new ArrayList<String>();
         for (int i = random.nextInt(3); i >= 0; i--) {
@@ -255,6 +271,11 @@ class ReloadPropertyTest {
             }
         }
 
+        boolean isUnusable() {
+            return state != State.USABLE
+                    && !(state == State.DELETED && path.toString().endsWith(".alt"));
+        }
+
         @Nullable
         T usable() {
             return state == State.USABLE ? value : null;
@@ -282,10 +303,41 @@ class ReloadPropertyTest {
             }
             return inForce;
         }
+    }
 
-        boolean isUnusable() {
-            return file.state != State.USABLE
-                    && !(file.state == State.DELETED && file.path.toString().endsWith(".alt"));
+    /** The JDK reads it for each login. Its one key is ASCII, and so is the rest of the file. */
+    private final class Keytab {
+        private static final KerberosPrincipal SERVICE = new KerberosPrincipal("zookeeper@R");
+
+        final ModelFile<String> file;
+        String lastUsable;
+        long modifiedMs;
+
+        Keytab() throws IOException {
+            Supplier<String> draw = () -> HexFormat.of().toHexDigits(random.nextLong());
+            // Version 2, then an entry of 45 bytes: realm, name, name type, time, key version, AES-128, key.
+            file = new ModelFile<>(
+                    "keytab",
+                    draw.get(),
+                    draw,
+                    key -> "\5\2\0\0\0\55\0\1\0\1R\0\11zookeeper\0\0\0\1\0\0\0\0\1\0\21\0\20" + key);
+            lastUsable = file.value;
+        }
+
+        void check(String when) throws IOException {
+            if (file.state != State.DELETED) {
+                // The JDK compares this, and the steps may be closer together than its resolution.
+                Files.setLastModifiedTime(file.path, FileTime.fromMillis(modifiedMs += 1000));
+            }
+            var keys = Stream.of(KeyTab.getUnboundInstance(file.path.toFile()).getKeys(SERVICE))
+                    .map(key -> new String(key.getEncoded(), UTF_8))
+                    .toList();
+            lastUsable = Objects.requireNonNullElse(file.usable(), lastUsable);
+            switch (file.state) {
+                case USABLE -> assertThat(keys).as(when).containsExactly(lastUsable);
+                case EMPTY, DELETED -> assertThat(keys).as(when).isEmpty();
+                case DAMAGED, FAILING -> assertThat(keys).as(when).isSubsetOf(lastUsable);
+            }
         }
     }
 
@@ -345,7 +397,7 @@ class ReloadPropertyTest {
                         .isEqualTo(admitted ? presented.certificate() : null);
             }
             var unusable = Stream.<ModelFile<?>>of(authorities, revocations)
-                    .filter(file -> file.state != State.USABLE)
+                    .filter(ModelFile::isUnusable)
                     .toList();
             assertThat(context.unusableFiles()).as(when).hasSize(unusable.size() + (renews ? 0 : 1));
             unusable.forEach(file -> assertNames(context.unusableFiles(), file, when));
