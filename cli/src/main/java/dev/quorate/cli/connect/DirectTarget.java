@@ -103,7 +103,10 @@ public final class DirectTarget implements Target {
     @Override
     public Admin impliedAdmin() {
         endpoints.fillFrom(terminal.environment());
-        shareHosts();
+        // The token in the environment may be that of another ensemble, so no port is guessed for it.
+        if (!endpoints.isGiven()) {
+            throw CliException.usage("No admin port is named: set QUORATE_ENDPOINTS");
+        }
         return admin();
     }
 

@@ -30,7 +30,7 @@ public interface Target extends AutoCloseable {
         return failure;
     }
 
-    /** Returns the admin ports for a command that may lack the options for them. */
+    /** Returns the admin ports for a command that may lack the options for them. It fails if the user has named none. */
     default Admin impliedAdmin() {
         return admin();
     }
