@@ -212,9 +212,11 @@ public final class BackupCommand extends JobCommand {
                     "The log in " + directory + " is damaged after zxid " + Units.hex(end)
                             + ". Use another member, or accept that state with --at " + Units.hex(end));
         }
-        terminal()
-                .note("Warning: this backup ends where one member's log ends. It may lack writes that the member has"
-                        + " missed, and hold writes that were never committed");
+        if (!tree.hasLoneVoter(files.owner().number())) {
+            terminal()
+                    .note("Warning: this backup ends where one member's log ends. It may lack writes that the member"
+                            + " has missed, and hold writes that were never committed");
+        }
         return tree;
     }
 

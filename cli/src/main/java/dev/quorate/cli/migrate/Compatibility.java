@@ -137,8 +137,7 @@ public final class Compatibility {
 
     private void visitScheme(String scheme, String path) {
         switch (scheme) {
-            case "world", "digest" -> {}
-            case "ip" -> add(Kind.WARNING, "ip ACLs match only if the members see the same client addresses", path);
+            case "world", "digest", "ip" -> {}
             case AuthIdentity.SASL -> {
                 if (!allSupport(MigrationStatus.Support::sasl)) {
                     add(Kind.SETTING, "java.security.auth.login.config, for sasl ACLs", path);
@@ -164,9 +163,6 @@ public final class Compatibility {
         var findings = new ArrayList<Finding>();
         review.problems().forEach(text -> findings.add(new Finding(Kind.PROBLEM, text)));
         review.warnings().forEach(text -> findings.add(new Finding(Kind.WARNING, text)));
-        if (review.ignoredKeys().contains("localSessionsEnabled")) {
-            findings.add(new Finding(Kind.WARNING, "local sessions are not in ZooKeeper's files, so they expire"));
-        }
         if (!review.ignoredKeys().isEmpty()) {
             findings.add(new Finding(Kind.WARNING, "no effect here: " + String.join(", ", review.ignoredKeys())));
         }

@@ -213,10 +213,20 @@ class InspectTest {
     void limitsOfOneMembersLogAreNamed() {
         Path backup = folder.resolve("backup.qbk");
         Path restored = folder.resolve("restored");
-        assertThat(cli.ok(line("backup", backup, "--data-dir", data)).err()).contains("never committed");
+        assertThat(cli.ok(line("backup", backup, "--data-dir", data)).err()).doesNotContain("Warning");
         cli.ok(line("restore", backup, "--data-dir", restored));
 
         assertThat(cli.ok(line("inspect", restored, "--deletes")).err()).contains("earlier deletes are not listed");
         assertThat(cli.ok(line("inspect", data, "--deletes")).err()).doesNotContain("Warning");
+    }
+
+    @Test
+    void backupOfOneOfSeveralVotersWarnsOfItsEnd() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder.resolve("three"), 3)) {
+            ensemble.cli().env("QUORATE_SERVER", ensemble.clientAddress(1)).ok("create", "/a");
+            assertThat(cli.ok(line("backup", folder.resolve("1.qbk"), "--data-dir", ensemble.dataDir(1)))
+                            .err())
+                    .contains("never committed");
+        }
     }
 }

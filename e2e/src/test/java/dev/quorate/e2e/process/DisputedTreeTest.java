@@ -198,7 +198,7 @@ class DisputedTreeTest {
         for (MemberProcess member : List.of(right, wrong)) {
             Path file = folder.resolve(member.id() + ".qbk");
             assertThat(quorate(ExitCode.OK, "backup", file, "--from-member", member.id()))
-                    .contains("Warning");
+                    .doesNotContain("Warning");
             Path snapshots = folder.resolve("from-" + member.id());
             quorate(ExitCode.OK, "export", file, "--to", snapshots);
             assertThat(holdsWrongData(snapshots)).isEqualTo(member == wrong);

@@ -21,6 +21,7 @@ import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Payload;
 import java.io.IOException;
 import java.io.InputStream;
@@ -216,6 +217,13 @@ public final class OfflineTree {
                         .lines()
                         .filter(line -> line.startsWith("server."))
                         .toList();
+    }
+
+    /** Returns whether the member with this N is the only voter, whose log therefore has every write. */
+    public boolean hasLoneVoter(int number) {
+        Configuration configuration = state.configuration();
+        return configuration != null
+                && MemberIds.numbers(configuration.voters()).equals(List.of(number));
     }
 
     public boolean isBootstrapped() {

@@ -50,9 +50,7 @@ public final class EnsembleHistory {
         String token = admin.token();
         List<Admin.Member> serving = admin.serving(WITHOUT_QUORUM);
         OfflineTree tree = replay(admin, token, source.select(serving), request, feedback, HistoryReplay.Listener.NONE);
-        if (source.isSelected()) {
-            source.warnIfTreesDiffer(serving, feedback);
-        } else {
+        if (!source.isSelected()) {
             source.select(askAgain(admin, serving)); // the alarm may have begun meanwhile
         }
         return tree;

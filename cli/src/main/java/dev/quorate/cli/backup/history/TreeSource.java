@@ -3,7 +3,6 @@ package dev.quorate.cli.backup.history;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Feedback;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,12 +44,6 @@ public final class TreeSource {
                             + " 'quorate backup FILE --data-dir DIR'");
         }
         return selected;
-    }
-
-    void warnIfTreesDiffer(List<Admin.Member> serving, Feedback feedback) {
-        if (!differing(serving).isEmpty()) {
-            feedback.note("Warning: the members' trees differ. This is the tree of member " + id);
-        }
     }
 
     /** @param advice ends the message of the failure */
