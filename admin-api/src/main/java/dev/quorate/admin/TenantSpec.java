@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -109,6 +110,33 @@ public record TenantSpec(
     public TenantSpec locked() {
         return new TenantSpec(
                 name, path, identities.stream().filter(this::isOwnerMark).toList(), List.of(), limits);
+    }
+
+    public TenantSpec withoutPasswords() {
+        return new TenantSpec(name, path, identities, List.of(), limits);
+    }
+
+    public boolean hasCredentials() {
+        return !equals(locked());
+    }
+
+    /** Names the first tenants with their credentials, and counts the others. The text has no hash. */
+    public static String describeCredentials(List<TenantSpec> tenants, int maxNamed) {
+        return tenants.stream()
+                        .limit(maxNamed)
+                        .map(TenantSpec::describeCredentials)
+                        .collect(Collectors.joining(", "))
+                + (tenants.size() > maxNamed ? " and " + (tenants.size() - maxNamed) + " more" : "");
+    }
+
+    private String describeCredentials() {
+        int passwords = passwordHashes.size();
+        return Stream.concat(
+                        Stream.of(passwords + (passwords == 1 ? " password" : " passwords"))
+                                .filter(text -> passwords > 0),
+                        credentialIdentities().stream()
+                                .map(identity -> identity.replaceFirst("^(digest:.*):[^:]*$", "$1")))
+                .collect(Collectors.joining(", ", name + " (", ")"));
     }
 
     /** Contains the name, because two tenants cannot share an identity. */

@@ -23,7 +23,8 @@ import picocli.CommandLine.Mixin;
             "--member-memory",
             "--level",
             "--after-zxid",
-            "--if-absent"
+            "--if-absent",
+            "--tenant-credentials"
         },
         optional = "BACKUP",
         examples = {

@@ -6,6 +6,7 @@ import dev.quorate.cli.backup.restore.MemberMemory;
 import dev.quorate.cli.backup.restore.PastTree;
 import dev.quorate.cli.backup.restore.SubtreeRestore;
 import dev.quorate.cli.backup.restore.TargetOptions;
+import dev.quorate.cli.backup.restore.TenantCredentials;
 import dev.quorate.cli.backup.restore.TenantExposure;
 import dev.quorate.cli.backup.store.Location;
 import dev.quorate.cli.backup.store.S3Options;
@@ -25,7 +26,9 @@ import dev.quorate.ensemble.offline.NewMember;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.offline.TreeTooLargeException;
 import dev.quorate.ensemble.tree.ZnodePaths;
+import dev.quorate.ensemble.tree.model.Tenant;
 import java.io.IOException;
+import java.util.List;
 import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,6 +70,9 @@ public class RestoreCommand extends JobCommand {
             description = "Succeed without a change if the directory already holds this member of this cluster id.")
     private boolean ifAbsent;
 
+    @Mixin
+    private TenantCredentials credentials = new TenantCredentials();
+
     @Option(names = "--path", paramLabel = "PATH", description = "The subtree to copy into the live ensemble.")
     private @Nullable String path;
 
@@ -104,7 +110,7 @@ public class RestoreCommand extends JobCommand {
 
     @Override
     Result execute() throws IOException, InterruptedException {
-        boolean forMember = targetOptions.isGiven() || ifAbsent || seenZxid != 0;
+        boolean forMember = targetOptions.isGiven() || ifAbsent || seenZxid != 0 || credentials.isGiven();
         if (forMember == (path != null) || (path == null && (to != null || overwrite))) {
             throw CliException.usage("Use either --config or --data-dir, which fill a new member's directory, or"
                     + " --path, which copies a subtree into a live ensemble");
@@ -122,6 +128,7 @@ public class RestoreCommand extends JobCommand {
 
     private Result restoreMember() throws IOException {
         NewMember member = targetOptions.resolve(terminal().environment());
+        var chosen = credentials.chosen(terminal().environment());
         String directory = member.dataDir().toString();
         int id = member.number();
         String identity = "member " + id + " of cluster " + member.clusterId();
@@ -140,14 +147,13 @@ public class RestoreCommand extends JobCommand {
                                 + " one, so that the two ensembles cannot mix");
             }
             OfflineTree tree = backup.completeTree();
-            files.restore(tree, seenZxid, targetOptions.restoreLevel(tree));
+            List<Tenant> changed = TenantCredentials.changes(tree, chosen);
+            files.restore(tree, seenZxid, targetOptions.restoreLevel(tree), changed);
             noteMemory(tree);
-            if (!tree.tenants().isEmpty()) {
+            if (!changed.isEmpty()) {
                 terminal()
-                        .note(
-                                "The new ensemble has the backup's "
-                                        + Units.count(tree.tenants().all().size(), "tenant")
-                                        + ", with the credentials of that time. Repeat the rotations and revocations since then");
+                        .note("Dropped credentials of " + Units.count(changed.size(), "tenant")
+                                + ". Add the current ones with 'quorate tenant'");
             }
             return new Result(
                     new MemberRestored(
@@ -224,7 +230,7 @@ public class RestoreCommand extends JobCommand {
                     .ifPresent(exposure -> openData.require("Nothing was restored. No tenant is known to own "
                             + destination + ", so " + exposure
                             + ". Restore into a tenant's subtree. A tenant that is newer"
-                            + " than the backup needs its own login, or the admin token in QUORATE_TOKEN_FILE"));
+                            + " than the backup needs its own login, or QUORATE_ENDPOINTS and QUORATE_TOKEN_FILE"));
         } catch (KeeperException e) {
             throw ZooKeeperErrors.explain(e);
         }

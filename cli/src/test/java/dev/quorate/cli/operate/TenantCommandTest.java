@@ -144,20 +144,14 @@ class TenantCommandTest {
 
         try (var restored = new InProcessEnsemble(folder.resolve("restored"), 0)) {
             restored.configure(restored.serverLine(1));
-            assertThat(new Cli()
-                            .ok(
-                                    "restore",
-                                    backup,
-                                    "--data-dir",
-                                    restored.dataDir(1).toString(),
-                                    "--id",
-                                    "1",
-                                    "--member",
-                                    restored.serverLine(1),
-                                    "--cluster-id",
-                                    "new")
-                            .err())
-                    .contains("the backup's 1 tenant");
+            new Cli()
+                    .ok(
+                            "restore",
+                            backup,
+                            "--data-dir=" + restored.dataDir(1),
+                            "--member=" + restored.serverLine(1),
+                            "--cluster-id=new",
+                            "--tenant-credentials=keep");
             restored.start(1);
             restored.awaitServing();
             assertThat(restored.cli().ok("tenant", "app").out()).contains("sasl:app");

@@ -123,7 +123,8 @@ class DataAndBackupsTest {
         try (var fixture = FileSystems.newFileSystem(zip);
                 var ensemble = EnsembleProcesses.prepare(options("restored"))) {
             Path backup = Files.copy(fixture.getPath(name), folder.resolve(name));
-            var restore = new ArrayList<Object>(List.of("restore", backup, "--data-dir", data(ensemble)));
+            var restore = new ArrayList<Object>(
+                    List.of("restore", backup, "--data-dir", data(ensemble), "--tenant-credentials=keep"));
             if (name.startsWith("encrypted")) {
                 restore.addAll(List.of("--key-file", Files.copy(fixture.getPath("backup.key"), folder.resolve("key"))));
             }
@@ -157,7 +158,7 @@ class DataAndBackupsTest {
             runOf(release, "backup", older, "--endpoints", endpoint, "--token-file", token, "--key-file", key);
             run("backup", newer, "--endpoints", endpoint, "--token-file", token, "--key-file", key);
 
-            run("restore", older, "--data-dir", data(upgraded), "--key-file", key);
+            run("restore", older, "--data-dir", data(upgraded), "--key-file", key, "--tenant-credentials=keep");
             runOf(release, "restore", newer, "--data-dir", data(rolledBack), "--key-file", key);
 
             assertRestored(fixture, upgraded);

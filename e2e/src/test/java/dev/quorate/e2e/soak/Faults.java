@@ -180,7 +180,7 @@ final class Faults {
                 .untilAsserted(() -> quorate("backup", file, "--result-file", result));
         String zxid = new ObjectMapper().readTree(result.toFile()).path("zxid").asText();
         assertThat(Long.decode(zxid)).as("zxid of the backup").isGreaterThanOrEqualTo(committed);
-        quorate("restore", file, "--data-dir", place.resolve("restored"));
+        quorate("restore", file, "--data-dir", place.resolve("restored"), "--tenant-credentials=keep");
         Folders.delete(place);
         return "A backup at zxid " + zxid + " was written and restored";
     }

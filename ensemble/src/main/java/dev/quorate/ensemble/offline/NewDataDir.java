@@ -14,6 +14,7 @@ import dev.quorate.ensemble.tree.model.Migration;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.InitialMember;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.IntToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -70,18 +72,29 @@ public final class NewDataDir implements Closeable {
      * @param tree must be bootstrapped; it is changed into the new ensemble's first state
      * @param seenZxid a zxid that the new ensemble must exceed, besides the tree's
      * @param level the new ensemble's feature level; not below the tree's
+     * @param changedTenants replace the tree's tenants of their names. The derived incarnations depend on them
      */
-    public void restore(OfflineTree tree, long seenZxid, int level) throws IOException, DataConflictException {
+    public void restore(OfflineTree tree, long seenZxid, int level, List<Tenant> changedTenants)
+            throws IOException, DataConflictException {
         DataTree state = tree.state;
         Bytes key = clusterKey(tree.header().clusterKey());
+        // Histories that differ must not share their zxids.
+        String variant = raise(state, level)
+                + changedTenants.stream()
+                        .map(tenant ->
+                                " " + tenant.name() + "/" + tenant.identities().size())
+                        .collect(Collectors.joining());
         long epoch = RestoreEpoch.after(
-                Zxid.epoch(Math.max(state.lastZxid(), seenZxid)), derive(state, key, "epoch" + raise(state, level)));
+                Zxid.epoch(Math.max(state.lastZxid(), seenZxid)), derive(state, key, "epoch" + variant));
         if (state.migration().phase() == Migration.Phase.EXPORTING
                 || state.migration().isClosed()) {
             apply(state, epoch, LEADER, new Command.Reopen());
         }
         for (var session : state.sessions()) {
             apply(state, epoch, LEADER, new Command.CloseSession(session.id(), true));
+        }
+        for (Tenant tenant : changedTenants) {
+            apply(state, epoch, LEADER, new Command.SetTenant(tenant, false, Command.ANY_VERSION));
         }
         write(tree, epoch, key, level);
     }
@@ -148,7 +161,9 @@ public final class NewDataDir implements Closeable {
     private static void apply(DataTree tree, long epoch, Origin origin, Command command) {
         long zxid = Zxid.epoch(tree.lastZxid()) == epoch ? tree.lastZxid() + 1 : Zxid.of(epoch, 1);
         Outcome outcome = tree.apply(zxid, tree.lastTimeMs(), new Txn(origin, 1, Caller.ENSEMBLE, command));
-        if (outcome instanceof Outcome.Failed || outcome instanceof Outcome.Skipped) {
+        if (outcome instanceof Outcome.Failed
+                || outcome instanceof Outcome.Skipped
+                || outcome instanceof Outcome.TenantRefused) {
             throw new IllegalStateException("Cannot prepare the tree: " + command + " has the outcome " + outcome);
         }
     }

@@ -13,6 +13,7 @@ import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.step.MemberContacts;
+import dev.quorate.operator.plan.tenant.RestoredCredentials;
 import dev.quorate.operator.plan.tenant.TenantGrants;
 import dev.quorate.operator.plan.tls.TlsProgress;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -24,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The last observation of a running Ensemble, if it has or had tenants. Thread-safe. */
+/** The last observation of a running Ensemble, if it has or had tenants, or was just restored. Thread-safe. */
 public final class SharedEnsemble {
     /** A settled ensemble is reconciled every 30 seconds. If that keeps failing, its Pods' addresses are not trusted. */
     private static final Duration MAX_AGE = Duration.ofMinutes(2);
@@ -54,6 +55,11 @@ public final class SharedEnsemble {
     /** Replacing an Ensemble can remove its grants and its annotations at once. Its tenants must still be revoked. */
     private volatile boolean everShared;
 
+    /** The uid of the last PVC that was restored from a backup, and of the last whose tenants have been reviewed. */
+    private volatile String restoredPvc = "";
+
+    private volatile String reviewedPvc = "";
+
     /** @param onChange called when the observation appears or disappears, or its {@link Facts} change */
     public SharedEnsemble(KubernetesClient client, Runnable onChange) {
         this.client = client;
@@ -75,13 +81,29 @@ public final class SharedEnsemble {
         return everShared;
     }
 
+    /** Whether the credentials that a restore has brought back are still to be reported. */
+    public boolean awaitsRestoreReview() {
+        return !restoredPvc.equals(reviewedPvc);
+    }
+
+    public void finishRestoreReview() {
+        reviewedPvc = restoredPvc;
+    }
+
     /** Takes note of a reconciliation. */
     public void report(Ensemble ensemble, ObservedState observed, AdminClients admin, Instant now) {
         ResourceNames names = observed.names();
         var grants = TenantGrants.of(ensemble.getSpec().tenants(), ensemble.getMetadata());
+        RestoredCredentials.freshlyRestoredPvc(observed)
+                .filter(uid -> !uid.equals(restoredPvc))
+                .ifPresent(uid -> {
+                    dropObservation(); // it is of the replaced members
+                    restoredPvc = uid;
+                });
         if (!grants.isEmpty()) {
             markShared();
-        } else if (!wasShared()) {
+        } else if (!wasShared() && !awaitsRestoreReview()) {
+            dropObservation();
             return;
         }
         List<AdminClients.Endpoint> members = observed.pods().values().stream()

@@ -7,11 +7,13 @@ import dev.quorate.operator.act.TenantActuator;
 import dev.quorate.operator.act.TenantCommands;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantName;
+import dev.quorate.operator.plan.tenant.RestoredCredentials;
 import dev.quorate.operator.plan.tenant.TenantGrants;
 import dev.quorate.operator.plan.tenant.TenantListing;
 import dev.quorate.operator.plan.tenant.TenantOwners;
 import dev.quorate.operator.plan.tenant.TenantState;
 import dev.quorate.operator.reconcile.EnsembleState;
+import dev.quorate.operator.reconcile.Events;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble.Shared;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -24,6 +26,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * Locks each tenant of an ensemble whose EnsembleTenant is gone, or whose namespace is no longer allowed. The members
  * then close its sessions, and keep its data. It starts from the ensemble's list of tenants, so it also finds resources
  * that were deleted while no operator ran, and passwords that a restore has brought back. For the same reason it is
- * the one that keeps the two records of {@link TenantOwners} complete.
+ * the one that keeps the two records of {@link TenantOwners} complete, and that names the credentials that stay after a
+ * restore.
  */
 @ControllerConfiguration(name = "tenant-revoker")
 public final class TenantRevoker implements Reconciler<Ensemble> {
@@ -60,20 +64,23 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
     public UpdateControl<Ensemble> reconcile(Ensemble ensemble, Context<Ensemble> context) {
         var names = new ResourceNames(
                 ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
-        Optional<SharedEnsemble> known =
-                resources.states.find(ensemble).map(EnsembleState::shared).filter(SharedEnsemble::wasShared);
+        Optional<SharedEnsemble> known = resources
+                .states
+                .find(ensemble)
+                .map(EnsembleState::shared)
+                .filter(each -> each.wasShared() || each.awaitsRestoreReview());
         if (known.isEmpty()) {
             return UpdateControl.noUpdate();
         }
         Duration next = known.flatMap(each -> each.get(Instant.now()))
                 .filter(shared -> shared.facts().level() >= TenantState.REQUIRED_LEVEL)
-                .map(shared -> advance(names, shared))
+                .map(shared -> advance(names, known.get(), shared))
                 .orElse(PERIOD);
         return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(next);
     }
 
     /** The resources are read after the listing, so a tenant that has just got its access is never locked. */
-    private Duration advance(ResourceNames names, Shared shared) {
+    private Duration advance(ResourceNames names, SharedEnsemble state, Shared shared) {
         TenantCommands.Listed listed = shared.commands().list().orElse(null);
         if (listed == null) {
             return RETRY;
@@ -88,13 +95,31 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
         }
         var grants = withLabels(TenantGrants.of(live.getSpec().tenants(), live.getMetadata()), listed.listing());
         try {
-            return lockNext(names, grants, shared, listed) || recordNextOwner(live, grants, shared, listed)
-                    ? NEXT_TENANT
-                    : PERIOD;
+            if (state.wasShared()
+                    && (lockNext(names, grants, shared, listed) || recordNextOwner(live, grants, shared, listed))) {
+                return NEXT_TENANT;
+            }
         } catch (StaleViewException e) {
             LOG.debug("Planning the tenants of {} again: {}", names, e.getMessage());
             return RETRY;
         }
+        // The members may have been replaced since they were listed.
+        if (state.awaitsRestoreReview()
+                && state.get(Instant.now())
+                        .filter(now -> now.commands().equals(shared.commands()))
+                        .isPresent()) {
+            RestoredCredentials.message(
+                            listed.listing(),
+                            namespace -> grants.allows(namespace) && resources.namespaces.isWatched(namespace))
+                    .ifPresent(message -> new Events(client)
+                            .inform(
+                                    live,
+                                    "CredentialsRestored",
+                                    message,
+                                    Instant.now().truncatedTo(ChronoUnit.SECONDS)));
+            state.finishRestoreReview();
+        }
+        return PERIOD;
     }
 
     /** A namespace that cannot be read keeps its access, and does not hold up the others. */

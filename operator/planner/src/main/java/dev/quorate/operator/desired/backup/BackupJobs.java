@@ -16,6 +16,7 @@ import dev.quorate.operator.desired.pod.PodNamespace;
 import dev.quorate.operator.desired.storage.LogVolumes;
 import dev.quorate.operator.desired.tls.TlsObjects;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
@@ -175,7 +176,14 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
             arguments.add("--data-log-dir=" + LogVolumes.directory(identity));
         }
         arguments.addAll(pod.keyOptions());
-        return job(pod, names.restoreJob(), owner, pod.job(List.of(pod.container(RESTORE, arguments))));
+        // Without spec.tenants, no Secret replaces the issued passwords. With it, an application whose password is
+        // unchanged must not fail its first login. An older tools image ignores the variable.
+        Container container = pod.container(RESTORE, arguments)
+                .edit()
+                .addToEnv(
+                        new EnvVar("QUORATE_TENANT_CREDENTIALS", spec.tenants() == null ? "drop-issued" : "keep", null))
+                .build();
+        return job(pod, names.restoreJob(), owner, pod.job(List.of(container)));
     }
 
     private static Job job(ToolsPod pod, String name, OwnerReference owner, JobSpec spec) {

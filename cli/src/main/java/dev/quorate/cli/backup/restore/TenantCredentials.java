@@ -1,0 +1,93 @@
+package dev.quorate.cli.backup.restore;
+
+import dev.quorate.admin.TenantSpec;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.offline.OfflineTree;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Tenant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The mixin for {@code --tenant-credentials}. It has no default: keeping the credentials undoes the revocations since
+ * the backup, and dropping them stops every application.
+ */
+public final class TenantCredentials {
+    private static final String NAME = "--tenant-credentials";
+
+    /** The operator's Job chooses with this, because its tools image may be one that lacks the option. */
+    private static final String VARIABLE = "QUORATE_TENANT_CREDENTIALS";
+
+    private static final int MAX_NAMED = 10;
+
+    @Option(
+            names = NAME,
+            paramLabel = "CHOICE",
+            description = "Required if the backup's tenants have credentials: keep, drop, or drop-issued for only the"
+                    + " passwords that an operator has issued. Default: " + VARIABLE + ".")
+    private @Nullable String choice;
+
+    public boolean isGiven() {
+        return choice != null;
+    }
+
+    /** Returns what becomes of each tenant, or null if the user has not chosen. */
+    public @Nullable UnaryOperator<TenantSpec> chosen(Map<String, String> environment) {
+        String text = Objects.requireNonNullElse(choice, environment.getOrDefault(VARIABLE, ""));
+        return switch (text) {
+            case "" -> null;
+            case "keep" -> tenant -> tenant;
+            case "drop" -> TenantSpec::locked;
+            case "drop-issued" -> tenant -> tenant.owner().isPresent() ? tenant.withoutPasswords() : tenant;
+            default ->
+                throw CliException.usage(
+                        (isGiven() ? NAME : VARIABLE) + " is '" + text + "': expected keep, drop or drop-issued");
+        };
+    }
+
+    /** Returns the tenants that lose credentials, as they are afterward. It fails if a choice is needed and missing. */
+    public static List<Tenant> changes(OfflineTree tree, @Nullable UnaryOperator<TenantSpec> chosen) {
+        List<Tenant> open = tree.tenants().all().stream()
+                .filter(tenant -> credentials(tenant).hasCredentials())
+                .toList();
+        if (open.isEmpty()) {
+            return List.of();
+        }
+        if (chosen == null) {
+            var named = open.stream().map(TenantCredentials::credentials).toList();
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "Nothing was restored. The backup has credentials of tenants, which would work again even if they"
+                            + " were revoked since: " + TenantSpec.describeCredentials(named, MAX_NAMED)
+                            + ". To accept that, add " + NAME + " keep. With " + NAME + " drop, the tenants are locked"
+                            + " until 'quorate tenant' gives them credentials");
+        }
+        return open.stream()
+                .map(tenant -> keepOnly(tenant, chosen.apply(credentials(tenant))))
+                .filter(tenant -> !tenant.equals(tree.tenants().named(tenant.name())))
+                .toList();
+    }
+
+    private static TenantSpec credentials(Tenant tenant) {
+        List<String> identities =
+                tenant.identities().stream().map(TenantCredentials::text).toList();
+        return new TenantSpec(
+                tenant.name(), tenant.path(), identities, tenant.passwordHashes(), TenantSpec.Limits.NONE);
+    }
+
+    private static Tenant keepOnly(Tenant tenant, TenantSpec kept) {
+        List<AuthIdentity> identities = tenant.identities().stream()
+                .filter(identity -> kept.identities().contains(text(identity)))
+                .toList();
+        return new Tenant(tenant.name(), tenant.path(), identities, kept.passwordHashes(), tenant.limits());
+    }
+
+    private static String text(AuthIdentity identity) {
+        return identity.scheme() + ":" + identity.id();
+    }
+}
