@@ -15,6 +15,7 @@ import dev.quorate.cli.command.OpenDataOption;
 import dev.quorate.cli.command.OutputOption;
 import dev.quorate.cli.migrate.files.SnapshotExport;
 import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.Tenant;
@@ -68,6 +69,17 @@ public final class ExportCommand extends CliCommand {
     @Option(names = "--allow-session-loss", description = "After --wait, continue although some have not.")
     private boolean allowSessionLoss;
 
+    @Option(
+            names = "--zookeeper-config",
+            paramLabel = "FILE",
+            description = "ZooKeeper's zoo.cfg. A tree with TTL znodes needs extendedTypesEnabled=true there.")
+    private @Nullable Path zooKeeperConfig;
+
+    @Option(
+            names = "--allow-ttl-loss",
+            description = "Export TTL znodes although ZooKeeper may delete them and their children.")
+    private boolean allowTtlLoss;
+
     @Option(names = "--reopen", description = "Serve clients again after a fence, or after an aborted migration.")
     private boolean reopen;
 
@@ -90,6 +102,7 @@ public final class ExportCommand extends CliCommand {
     private OutputOption output = new OutputOption();
 
     private final Set<String> warned = new HashSet<>();
+    private boolean zooKeeperKeepsTtls;
 
     record Result(String file, String zxid, int znodes, int sessions, long containers, long ttlZnodes) {}
 
@@ -106,6 +119,7 @@ public final class ExportCommand extends CliCommand {
         if (!live && member.isSelected()) {
             throw CliException.usage("--from-member needs --live");
         }
+        zooKeeperKeepsTtls = zooKeeperConfig != null && ZooKeeperConfig.enablesTtls(zooKeeperConfig);
         SnapshotExport.checkWritable(directory);
         Result result;
         try {
@@ -131,10 +145,7 @@ public final class ExportCommand extends CliCommand {
     }
 
     private Result exportLive(Path directory) throws IOException, InterruptedException {
-        liveExport().preview(tree -> {
-            checkTenants(tree);
-            warn(new SnapshotExport(tree).warnings());
-        });
+        liveExport().preview(this::check);
         confirm.require(terminal(), "Fence the ensemble? It then refuses all clients.");
         Result result = liveExport().run(wait, allowSessionLoss, tree -> export(tree, directory));
         terminal().note("The ensemble is fenced. Start ZooKeeper now: clients give up after their session timeout");
@@ -147,6 +158,32 @@ public final class ExportCommand extends CliCommand {
                     StoredBackup.read(location, keyOption.read(), terminal()).completeTree();
             return export(tree, directory);
         }
+    }
+
+    private SnapshotExport check(OfflineTree tree) {
+        checkTenants(tree);
+        var export = new SnapshotExport(tree);
+        checkTtls(export.ttlZnodes());
+        warn(export.warnings());
+        return export;
+    }
+
+    private void checkTtls(long znodes) {
+        if (znodes == 0 || zooKeeperKeepsTtls) {
+            return;
+        }
+        String loss = "ZooKeeper deletes " + Units.count(znodes, "TTL znode") + " and any children, unless it is 3.5.4"
+                + " or later and runs with -Dzookeeper.extendedTypesEnabled=true";
+        if (!allowTtlLoss) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "Nothing was exported. " + loss + ". Put the line extendedTypesEnabled=true into "
+                            + (zooKeeperConfig == null
+                                    ? "its zoo.cfg, and name that file with --zookeeper-config"
+                                    : zooKeeperConfig)
+                            + ". To accept the risk, add --allow-ttl-loss");
+        }
+        warn(List.of("Warning: " + loss));
     }
 
     private void checkTenants(OfflineTree tree) {
@@ -169,10 +206,8 @@ public final class ExportCommand extends CliCommand {
     }
 
     private Result export(OfflineTree tree, Path directory) throws IOException {
-        checkTenants(tree);
-        var export = new SnapshotExport(tree);
+        SnapshotExport export = check(tree);
         Path file = export.writeTo(directory);
-        warn(export.warnings());
         return new Result(
                 file.toString(),
                 Units.hex(tree.lastZxid()),

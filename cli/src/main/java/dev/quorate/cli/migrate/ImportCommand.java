@@ -44,8 +44,8 @@ import picocli.CommandLine.Option;
         })
 @Examples({
     "quorate import --check --zookeeper-config /etc/zookeeper/zoo.cfg",
-    "quorate import --from /var/lib/zookeeper --data-dir /var/lib/quorate",
-    "quorate import --from zk1 --from zk2 --from zk3 --config zoo.cfg --cluster-id zk-2026 --secret-file secret"
+    "quorate import --zookeeper-config /etc/zookeeper/zoo.cfg --config /etc/quorate/zoo.cfg",
+    "quorate import --from zk1 --from zk2 --from zk3 --zookeeper-config zookeeper.cfg --config zoo.cfg --cluster-id zk-2026 --secret-file secret"
 })
 public final class ImportCommand extends CliCommand {
     private static final String SECRET_OPTION = "--secret-file";
@@ -214,8 +214,11 @@ public final class ImportCommand extends CliCommand {
         NewMember member = targetOptions.resolve(terminal().environment());
         Bytes secret = secret(member);
         Map<String, String> lines = zooKeeperConfig == null ? null : ZooKeeperConfig.read(zooKeeperConfig);
-        if (lines != null
-                && LoginRequirement.ofZooCfg(lines).exceeds(LoginRequirement.ofSchemes(member.requiredSchemes()))) {
+        LoginRequirement ofMember = LoginRequirement.ofSchemes(member.requiredSchemes());
+        if (lines == null && ofMember == LoginRequirement.NONE) {
+            openData.require("Nothing was imported. The new member may admit clients without a login, and ZooKeeper's"
+                    + " data does not show whether it refuses them. Name its zoo.cfg with --zookeeper-config");
+        } else if (lines != null && LoginRequirement.ofZooCfg(lines).exceeds(ofMember)) {
             openData.require("Nothing was imported. " + LoginRequirement.OF_ZOOKEEPER + ", but the new member may admit"
                     + " them. Require the login in its zoo.cfg, and name that file with --config");
         }
@@ -273,7 +276,7 @@ public final class ImportCommand extends CliCommand {
         }
         if (member.servers().size() > 1) {
             throw CliException.usage("All members need the same " + SECRET_OPTION
-                    + ". Create it with: head -c 32 /dev/urandom | base64 > secret");
+                    + ". Create it with: (umask 077; head -c 32 /dev/urandom | base64 > secret)");
         }
         var key = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(key);

@@ -36,7 +36,7 @@ class FileModesTest {
 
         cli.ok(line("export", backup, "--to", exported));
         cli.ok(line("restore", backup, "--data-dir", restored, "--data-log-dir", log));
-        cli.ok(line("import", "--from", exported, "--allow-no-log", "--data-dir", imported));
+        cli.ok(line("import", "--from", exported, "--allow-no-log", "--data-dir", imported, "--allow-open-data"));
 
         for (Path directory : List.of(folder.resolve("backups"), exported, restored, log, imported)) {
             assertThat(modes(directory)).as("%s", directory).containsOnly("rwx------", "rw-------");

@@ -76,6 +76,7 @@ class ImportAdviceTest {
         var refusal = catchThrowableOfType(
                 UnusableDataDirException.class,
                 () -> volumes.check(volumes.choose(List.of(folders), null), false, id, servers));
+        assertThat(refusal).hasMessageNotContaining("chmod");
         var command = String.valueOf(refusal.getMessage())
                 .replaceFirst("(?s).*REGISTRY/tools:\\S+ ([^\n]*).*", "$1")
                 .replace(" /import/", " " + folder.resolve("import") + "/")

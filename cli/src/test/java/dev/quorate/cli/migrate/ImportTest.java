@@ -40,6 +40,8 @@ class ImportTest {
     /** The file header, then the checksum of the first record. */
     private static final int FIRST_LENGTH_AT = 16 + 8;
 
+    private static final String OPEN = "--allow-open-data";
+
     @TempDir
     Path folder;
 
@@ -59,7 +61,7 @@ class ImportTest {
 
     private String refusal(WrittenServer server, ExitCode code) {
         Path target = folder.resolve("target");
-        String error = new Cli().fails(code, line("import", "--from", server.dataDir, "--data-dir", target));
+        String error = new Cli().fails(code, line("import", "--from", server.dataDir, "--data-dir", target, OPEN));
         assertThat(target.toFile().list()).containsExactly("lock");
         return error;
     }
@@ -74,8 +76,8 @@ class ImportTest {
     @Test
     void importStartsAtTheHighestFeatureLevelUnlessAnotherIsChosen() throws Exception {
         Path from = server("zk").create("/a").stop().dataDir;
-        new Cli().ok(line("import", "--from", from, "--data-dir", folder.resolve("new")));
-        new Cli().ok(line("import", "--from", from, "--data-dir", folder.resolve("old"), "--level=2"));
+        new Cli().ok(line("import", "--from", from, "--data-dir", folder.resolve("new"), OPEN));
+        new Cli().ok(line("import", "--from", from, "--data-dir", folder.resolve("old"), "--level=2", OPEN));
         assertThat(level(folder.resolve("new"))).isEqualTo(OfflineTree.highestLevel());
         assertThat(level(folder.resolve("old"))).isEqualTo(2);
         for (String level : List.of("1", "99")) {
@@ -242,11 +244,13 @@ class ImportTest {
     void aclsThatTheSnapshotLacksComeFromTheLog() throws IOException {
         var server = server("zk")
                 .create("/a", List.of(new ACL(1, new Id("sasl", "x"))), false)
-                .create("/b", List.of(new ACL(1, new Id("ip", "10.0.0.1"))), false)
+                .create("/b", List.of(new ACL(1, new Id("x509", "CN=b"))), false)
+                .create("/c", List.of(new ACL(1, new Id("ip", "10.0.0.1"))), false)
                 .withOutdatedAclTable()
                 .snapshot(0x100000001L);
         assertThat(check(server).get("findings").toString())
-                .contains("sasl ACLs (1 znode, such as /a)", "addresses (1 znode, such as /b)");
+                .contains("sasl ACLs (1 znode, such as /a)", "x509 ACLs (1 znode, such as /b)")
+                .doesNotContain("/c");
         server.snapshot(0x100000002L).stop();
         assertThat(refusal(server, ExitCode.DAMAGED)).contains("The ACL of /a");
     }
@@ -360,7 +364,8 @@ class ImportTest {
     void sourceIsRefusedAsTarget() throws IOException {
         var server = server("zk").stop();
         var before = Trees.fingerprint(folder);
-        new Cli().fails(ExitCode.CONFLICT, line("import", "--from", server.dataDir, "--data-dir", server.dataDir));
+        new Cli()
+                .fails(ExitCode.CONFLICT, line("import", "--from", server.dataDir, "--data-dir", server.dataDir, OPEN));
         new Cli().fails(ExitCode.CONFLICT, line("export", folder.resolve("zk.qbk"), "--to", server.dataDir));
         assertThat(Trees.fingerprint(folder)).isEqualTo(before);
     }
@@ -388,6 +393,7 @@ class ImportTest {
                                 id,
                                 "--cluster-id",
                                 "moved",
+                                OPEN,
                                 "--secret-file",
                                 secret));
             }

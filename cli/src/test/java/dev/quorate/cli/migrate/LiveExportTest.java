@@ -4,6 +4,7 @@ import static dev.quorate.cli.migrate.Trees.line;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.MigrationStatus;
 import dev.quorate.admin.MigrationStatus.Phase;
 import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
@@ -98,6 +99,42 @@ class LiveExportTest {
                 }
                 assertThat(acknowledged).doesNotHaveDuplicates();
             }
+        }
+    }
+
+    @Test
+    void ttlZnodesNeedZooKeepersSettingOrTheOption() throws Exception {
+        try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 1, "extendedTypesEnabled=true")) {
+            Cli cli = quorate.cli();
+            cli.ok("create", "/jobs", "--ttl", "1h");
+            Path backup = folder.resolve("zk.qbk");
+            cli.ok(line("backup", backup));
+            Path target = folder.resolve("target");
+            Path config = Files.createDirectory(folder.resolve("conf")).resolve("zoo.cfg");
+
+            for (Object source : List.of("--live", backup)) {
+                assertThat(cli.fails(ExitCode.CONFLICT, line("export", source, "--to", target, "--yes")))
+                        .contains("1 TTL znode", "children", "--zookeeper-config", "--allow-ttl-loss")
+                        .doesNotContain("Fencing");
+            }
+            assertThat(quorate.status(1).migration().phase()).isEqualTo(MigrationStatus.Phase.NONE);
+            String[] withConfig = line("export", backup, "--to", target, "--zookeeper-config", config);
+            cli.fails(ExitCode.USAGE, withConfig);
+            // ZooKeeper takes none of these for true.
+            for (String value : List.of("false", "true # for Helix", "\"true\"")) {
+                Files.writeString(config, "extendedTypesEnabled=" + value);
+                assertThat(cli.fails(ExitCode.CONFLICT, withConfig)).contains(config.toString());
+            }
+
+            Files.writeString(config, "extendedTypesEnabled=true \n");
+            assertThat(cli.ok(withConfig).err()).doesNotContain("TTL");
+            Files.writeString(config, "");
+            Files.writeString(
+                    config.resolveSibling("java.env"), "SERVER_JVMFLAGS=-Dzookeeper.extendedTypesEnabled=true\n");
+            cli.ok(line("export", backup, "--to", folder.resolve("by-flag"), "--zookeeper-config", config));
+            assertThat(cli.ok(line("export", "--live", "--to", folder.resolve("accepted"), "-y", "--allow-ttl-loss"))
+                            .err())
+                    .contains("-Dzookeeper.extendedTypesEnabled=true", "children");
         }
     }
 

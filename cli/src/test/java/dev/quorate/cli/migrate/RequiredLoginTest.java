@@ -53,6 +53,21 @@ class RequiredLoginTest {
     }
 
     @Test
+    void importWithoutZooKeepersConfigNeedsALoginOrTheOption() throws IOException {
+        Path from = new WrittenServer(folder.resolve("zk/data")).create("/a").stop().dataDir;
+        Path open = config("open", "");
+        for (String target : new String[] {"--config=" + open, "--data-dir=" + folder.resolve("open/data")}) {
+            assertThat(new Cli().fails(ExitCode.CONFLICT, line("import", "--from", from, target, "--allow-problems")))
+                    .contains("login", "--zookeeper-config", "--allow-open-data");
+        }
+        assertThat(folder.resolve("open/data")).doesNotExist();
+
+        new Cli().ok(line("import", "--from", from, "--check"));
+        new Cli().ok(line("import", "--from", from, "--config", config("closed", X509)));
+        new Cli().ok(line("import", "--from", from, "--config", open, "--allow-open-data"));
+    }
+
+    @Test
     void importSeesTheFlagsInZooKeepersScripts() throws IOException {
         Path source = config("zk", "");
         new WrittenServer(folder.resolve("zk/data")).stop();

@@ -40,7 +40,7 @@ class SourceMajorityTest {
 
     private String run(ExitCode expected, List<Integer> ids, Object... options) {
         Path target = folder.resolve("new" + imports++);
-        var words = new ArrayList<>(List.of(line("import", "--data-dir", target)));
+        var words = new ArrayList<>(List.of(line("import", "--data-dir", target, "--allow-open-data")));
         ids.forEach(id -> words.add("--from=" + folder.resolve("zk" + id)));
         words.addAll(List.of(line(options)));
         String error =

@@ -91,7 +91,16 @@ class ZooKeeperReleasesTest {
             }
             try (old) {
                 var before = Trees.fingerprint(folder.resolve("zoo keeper"));
-                new Cli().ok(line("import", "--from", data, "--from-log", log, "--data-dir", quorate.dataDir(1)));
+                new Cli()
+                        .ok(line(
+                                "import",
+                                "--from",
+                                data,
+                                "--from-log",
+                                log,
+                                "--data-dir",
+                                quorate.dataDir(1),
+                                "--allow-open-data"));
                 assertThat(Trees.fingerprint(folder.resolve("zoo keeper"))).isEqualTo(before);
 
                 quorate.start(1);
@@ -113,7 +122,7 @@ class ZooKeeperReleasesTest {
                 Path back = folder.resolve("back/data");
                 quorate.cli().ok(line("backup", backup));
                 var exported = new Cli()
-                        .ok(line("export", backup, "--to", back, "-o", "json"))
+                        .ok(line("export", backup, "--to", back, "--allow-ttl-loss", "-o", "json"))
                         .json();
                 int expected = release.startsWith("3.4") ? 0 : 1;
                 assertThat(exported.get("containers").asInt()).isEqualTo(expected);

@@ -36,7 +36,8 @@ record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, Strin
 
     String ending() {
         return (hasTool ? "IMAGE is this image." : "REGISTRY is that of this image.")
-                + " Then start this container again. ZooKeeper's files stay unchanged.";
+                + " The import cannot see this container's settings, so it needs --allow-open-data. If ZooKeeper"
+                + " requires a login, make sure that they do too. Then start this container again. ZooKeeper's files stay unchanged.";
     }
 
     /** ZooKeeper's images put the log on an anonymous volume, which the next container may not inherit. */
@@ -48,7 +49,9 @@ record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, Strin
     }
 
     String standaloneCommands(int number) {
-        return commands("", standaloneArguments(number));
+        var createTarget =
+                dockerRun() + " busybox install -d -o " + user.replace(":", " -g ") + " " + words(target.both());
+        return (hasTool ? "" : createTarget + "\n") + runTool(" --user " + user, standaloneArguments(number));
     }
 
     /** Returns the arguments of the command-line tool. */
@@ -65,13 +68,13 @@ record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, Strin
         var lines = new ArrayList<String>();
         lines.add("To import it, stop all ZooKeeper servers. Collect the files of all of them in one folder, with"
                 + " these commands from each member's log:");
-        lines.add("  mkdir -p import/" + number);
+        lines.add("  (umask 077; mkdir -p import/" + number + ")");
         for (var folder : source.both()) {
             lines.add("  docker cp " + shellWord(mounts.containerId() + ":" + folder.resolve("version-2")) + " import/"
                     + number);
         }
         lines.add("Create one secret for all members, and delete the folder when all have imported:");
-        lines.add("  head -c 32 /dev/urandom | base64 > import/secret && chmod -R a+rX import");
+        lines.add("  (umask 077; head -c 32 /dev/urandom | base64 > import/secret)");
         boolean hasWildcard = servers.stream().anyMatch(line -> ServerLine.isWildcard(line.host()));
         lines.add("Then import for each member"
                 + (hasWildcard ? ", with the name by which the others reach it for " + OWN_HOST : "") + ":");
@@ -83,7 +86,9 @@ record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, Strin
             }
             options.addAll(List.of("--member", ServerLine.key(line.id()) + "=" + reachable.text()));
         }
-        lines.add(commands(" -v \"$PWD/import:/import:ro\"", arguments(options, number)));
+        // The member's user cannot read the folder, which is closed to all but its owner.
+        lines.add(runTool(" -v \"$PWD/import:/import:ro\" --user 0", arguments(options, number)));
+        lines.add(dockerRun() + " busybox chown -R " + user + " " + words(target.both()));
         return String.join("\n", lines);
     }
 
@@ -95,19 +100,21 @@ record ImportAdvice(Mounts mounts, DataFolders source, DataFolders target, Strin
         if (target.both().size() > 1) {
             arguments.addAll(List.of("--data-log-dir", target.log().toString()));
         }
+        arguments.add("--allow-open-data"); // the container keeps its settings, and so a required login
         return arguments;
     }
 
-    private String commands(String dockerOptions, List<String> arguments) {
-        var run = "  "
+    private String dockerRun() {
+        return "  "
                 + mounts.dockerRun(Stream.concat(source.both().stream(), target.both().stream())
                         .toList());
-        var createTarget = run + " busybox install -d -o " + user.replace(":", " -g ") + " " + words(target.both());
+    }
+
+    private String runTool(String dockerOptions, List<String> arguments) {
         var tool = hasTool
                 ? "--entrypoint quorate IMAGE"
                 : "REGISTRY/tools:" + BuildInfo.load().version();
-        return (hasTool ? "" : createTarget + "\n") + run + dockerOptions + " --user " + user + " " + tool + " "
-                + words(arguments);
+        return dockerRun() + dockerOptions + " " + tool + " " + words(arguments);
     }
 
     private static String words(List<?> words) {

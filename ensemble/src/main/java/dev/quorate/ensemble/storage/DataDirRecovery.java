@@ -125,7 +125,8 @@ final class DataDirRecovery {
         String logs = settings.dataLogDir().equals(settings.dataDir())
                 ? ""
                 : " --from-log " + shellWord(settings.dataLogDir());
-        return "quorate import --from " + shellWord(settings.dataDir()) + logs + " --config zoo.cfg";
+        return "quorate import --from " + shellWord(settings.dataDir()) + logs
+                + " --zookeeper-config ZOOKEEPERS_ZOO_CFG --config zoo.cfg";
     }
 
     private static String shellWord(String text) {

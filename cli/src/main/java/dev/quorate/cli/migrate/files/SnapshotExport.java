@@ -69,13 +69,9 @@ public final class SnapshotExport {
         }
     }
 
-    /** Returns what the user must do so that ZooKeeper starts with this tree, and keeps all of it. */
+    /** Returns what the user must do so that ZooKeeper starts with this tree, and keeps its containers. */
     public List<String> warnings() {
         var lines = new ArrayList<>(warnings.lines());
-        if (ttlZnodes > 0) {
-            lines.add("Start ZooKeeper 3.5.4 or later with -Dzookeeper.extendedTypesEnabled=true. Otherwise it deletes "
-                    + Units.count(ttlZnodes, "TTL znode"));
-        }
         if (containers > 0) {
             lines.add("Use ZooKeeper 3.5 or later. 3.4 deletes " + Units.count(containers, "container"));
         }

@@ -91,9 +91,18 @@ final class DataRows {
                 row(
                         "import",
                         LOAD,
-                        (lab, size) ->
-                                intoDataDir(lab, size, "import", "--from", snapshot(lab, size), "--allow-no-log")),
-                row("import-log", LOAD_LOG, (lab, size) -> intoDataDir(lab, size, "import", "--from", log(lab, size))),
+                        (lab, size) -> intoDataDir(
+                                lab,
+                                size,
+                                "import",
+                                "--from",
+                                snapshot(lab, size),
+                                "--allow-no-log",
+                                "--allow-open-data")),
+                row(
+                        "import-log",
+                        LOAD_LOG,
+                        (lab, size) -> intoDataDir(lab, size, "import", "--from", log(lab, size), "--allow-open-data")),
                 row("console-history", LOAD, (lab, size) -> history(lab, size, false)),
                 row("console-history-later", LOAD, (lab, size) -> history(lab, size, true)),
                 row("console-preview", LOAD, (lab, size) -> undo(lab, size, false)),
