@@ -463,7 +463,7 @@ metadata:
     controller: true
     name: "zk"
     uid: "uid-of-zk"
-stringData:
-  admin.token: "token"
-  peer.key: "key"
+data:
+  admin.token: "dG9rZW4="
+  peer.key: "a2V5"
 type: "Opaque"

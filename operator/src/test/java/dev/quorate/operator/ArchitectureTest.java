@@ -31,14 +31,15 @@ class ArchitectureTest {
                 .resideInAPackage("..operator.reconcile..")
                 .and()
                 .haveNameNotMatching(
-                        ".*[.](\\w+Reconciler|StepRunner|TenantRevoker|FaultIsolation|StatusWrites|Events|BackupSchedule|RestoreJob)([$].*)?")
+                        ".*[.](\\w+Reconciler|StepRunner|TenantRevoker|FaultIsolation|StatusWrites|Events|BackupSchedule)([$].*)?")
                 .should()
                 .callMethodWhere(target(nameMatching(writes))
                         .and(target(
                                 owner(resideInAnyPackage("io.fabric8.kubernetes.client..", "io.javaoperatorsdk..")))))
                 .orShould()
                 .dependOnClassesThat()
-                .haveNameMatching(".*[.](\\w*Actuator|RoleLabels|PlanHintWriter|RemovedPvcLabels|PodReadiness|Events)")
+                .haveNameMatching(
+                        ".*[.](\\w*Actuator|StepExecutor|RestoreJob|RoleLabels|PlanHintWriter|RemovedPvcLabels|PodReadiness|Events)")
                 .check(CLASSES);
     }
 

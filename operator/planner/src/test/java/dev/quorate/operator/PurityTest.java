@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -30,6 +31,19 @@ class PurityTest {
     private static final DescribedPredicate<JavaClass> PARSING =
             belongToAnyOf(URI.class, URISyntaxException.class, IOException.class);
 
+    /** Steps tell a refusal from other failures of their {@code ClusterApi}. */
+    private static final DescribedPredicate<JavaClass> FAILED_CALL = belongToAnyOf(KubernetesClientException.class);
+
+    @Test
+    void onlyTheExecutionOfStepsKnowsTheApiServer() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..operator.execute..", "..operator.forecast..")
+                .should()
+                .dependOnClassesThat(FAILED_CALL.or(resideInAPackage("..operator.execute..")))
+                .check(CLASSES);
+    }
+
     @Test
     void plannerUsesNoClientClockThreadOrRandomness() {
         noClasses()
@@ -45,7 +59,8 @@ class PurityTest {
                                 "java.util.concurrent..",
                                 "java.security.SecureRandom",
                                 "org.slf4j..")
-                        .and(not(PARSING)))
+                        .and(not(PARSING))
+                        .and(not(FAILED_CALL)))
                 .orShould()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("java.util.Random")

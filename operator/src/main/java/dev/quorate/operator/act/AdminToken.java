@@ -4,6 +4,8 @@ import dev.quorate.admin.Utf8;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.StaleViewException;
+import dev.quorate.operator.execute.StepRefusedException;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;

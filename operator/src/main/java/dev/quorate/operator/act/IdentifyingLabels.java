@@ -3,6 +3,7 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.observe.ObservedStateMapper;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -63,7 +64,7 @@ public final class IdentifyingLabels {
 
     private List<String> restorePvcs(ObservedState observed, int id) {
         Optional<HasMetadata> data = findPvc(observed, observed.names().pvc(id));
-        Optional<HasMetadata> log = data.filter(pvc -> ApiCalls.annotation(pvc, Labels.SEPARATE_LOG) != null)
+        Optional<HasMetadata> log = data.filter(pvc -> ObservedStateMapper.annotation(pvc, Labels.SEPARATE_LOG) != null)
                 .flatMap(pvc -> findPvc(observed, observed.names().logPvc(id)));
         var labels = Map.of(Labels.ENSEMBLE, observed.names().ensemble(), Labels.MEMBER_ID, Integer.toString(id));
         boolean dataUnseen = !observed.pvcs().containsKey(id);
@@ -83,7 +84,7 @@ public final class IdentifyingLabels {
         return clusterId == null
                 ? Optional.empty()
                 : find(observed, PersistentVolumeClaim.class, name)
-                        .filter(pvc -> clusterId.equals(ApiCalls.annotation(pvc, Labels.CLUSTER_ID)));
+                        .filter(pvc -> clusterId.equals(ObservedStateMapper.annotation(pvc, Labels.CLUSTER_ID)));
     }
 
     /** An object without the ensemble's label is in no cache. */

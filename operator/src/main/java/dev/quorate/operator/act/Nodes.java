@@ -1,5 +1,6 @@
 package dev.quorate.operator.act;
 
+import dev.quorate.operator.observe.ObservedStateMapper;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -156,7 +157,7 @@ public final class Nodes {
      */
     public Optional<NodeTrouble> troubleOfVolume(PersistentVolumeClaim pvc, List<String> peers) {
         List<NodeSelectorRequirement> ties = ties(pvc);
-        String selected = ApiCalls.annotation(pvc, SELECTED_NODE);
+        String selected = ObservedStateMapper.annotation(pvc, SELECTED_NODE);
         Optional<String> local = ties.stream()
                 .filter(tie -> isToOneNode(tie, selected))
                 .map(tie -> tie.getValues().getFirst())

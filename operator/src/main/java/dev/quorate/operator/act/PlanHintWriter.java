@@ -1,6 +1,7 @@
 package dev.quorate.operator.act;
 
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.execute.MetadataPatch;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.PlanHints;
 import dev.quorate.operator.plan.step.MemberContacts;
@@ -14,10 +15,10 @@ import org.slf4j.LoggerFactory;
 public final class PlanHintWriter {
     private static final Logger LOG = LoggerFactory.getLogger(PlanHintWriter.class);
 
-    private final ApiCalls api;
+    private final KubernetesClient client;
 
     public PlanHintWriter(KubernetesClient client) {
-        this.api = new ApiCalls(client);
+        this.client = client;
     }
 
     public void write(ObservedState observed) {
@@ -31,12 +32,15 @@ public final class PlanHintWriter {
     }
 
     private void annotate(ObjectMeta pod, PlanHints hints) {
-        String patch = api.annotationPatch(Labels.PLAN_HINTS, hints.text()).toString();
+        String patch =
+                new MetadataPatch().annotate(Labels.PLAN_HINTS, hints.text()).json();
         try {
-            api.noRetries(once -> once.pods()
-                    .inNamespace(pod.getNamespace())
-                    .withName(pod.getName())
-                    .patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch));
+            ApiCalls.noRetries(
+                    client,
+                    once -> once.pods()
+                            .inNamespace(pod.getNamespace())
+                            .withName(pod.getName())
+                            .patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch));
         } catch (KubernetesClientException e) {
             LOG.debug("Failed to write {} on Pod {}", Labels.PLAN_HINTS, pod.getName(), e);
         }

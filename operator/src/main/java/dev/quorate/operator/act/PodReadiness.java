@@ -3,6 +3,7 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.pods.UnreachableMembers.Suspects;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.step.Step.Contact;
@@ -35,7 +36,8 @@ public final class PodReadiness {
 
     /** The caller owns the clients and closes them. */
     public PodReadiness(KubernetesClient client, AdminClients admin) {
-        this(client, new MemberCommands(client, admin)::fetchLearners);
+        // A status needs no token.
+        this(client, new MemberCommands(admin, () -> "")::fetchLearners);
     }
 
     PodReadiness(KubernetesClient client, Function<Contact, Set<Integer>> learnersOf) {

@@ -1,6 +1,7 @@
 package dev.quorate.operator.act;
 
 import dev.quorate.operator.desired.meta.Defaults;
+import dev.quorate.operator.execute.ClusterApi;
 import dev.quorate.operator.plan.objects.DefaultPolicy;
 import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -50,7 +51,7 @@ public record PolicyChecks(KubernetesClient client) {
         try {
             return Optional.of(request.get());
         } catch (KubernetesClientException e) {
-            if (!ApiCalls.isRefusal(e)) {
+            if (!ClusterApi.isRefusal(e)) {
                 throw e;
             }
             return Optional.empty();

@@ -1,9 +1,9 @@
 package dev.quorate.operator.act;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.MetadataPatch;
+import dev.quorate.operator.observe.ObservedStateMapper;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -21,17 +21,17 @@ import org.slf4j.LoggerFactory;
 public final class RemovedPvcLabels {
     private static final Logger LOG = LoggerFactory.getLogger(RemovedPvcLabels.class);
 
-    private final ApiCalls api;
+    private final KubernetesClient client;
 
     /** The caller owns the client and closes it. */
     public RemovedPvcLabels(KubernetesClient client) {
-        this.api = new ApiCalls(client);
+        this.client = client;
     }
 
     /** Sets or removes the label wherever it differs from the annotation. */
     public void write(List<PersistentVolumeClaim> pvcs, ResourceNames names) {
         for (PersistentVolumeClaim pvc : pvcs) {
-            String mark = Labels.isStaged(pvc) ? null : ApiCalls.annotation(pvc, Labels.REMOVED);
+            String mark = Labels.isStaged(pvc) ? null : ObservedStateMapper.annotation(pvc, Labels.REMOVED);
             String label = mark == null || mark.equals(Labels.TO_DELETE) ? mark : Labels.KEPT;
             if (!Objects.equals(label, pvc.getMetadata().getLabels().get(Labels.REMOVED))) {
                 write(pvc, label, names);
@@ -41,14 +41,13 @@ public final class RemovedPvcLabels {
 
     private void write(PersistentVolumeClaim pvc, @Nullable String label, ResourceNames names) {
         String name = pvc.getMetadata().getName();
-        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+
         // People delete PVCs by this label, so it must never follow a mark that has been cleared since.
-        ApiCalls.metadata(patch)
-                .put("resourceVersion", pvc.getMetadata().getResourceVersion())
-                .withObjectProperty("labels")
-                .put(Labels.REMOVED, label);
+        var patch = new MetadataPatch()
+                .ifVersion(pvc.getMetadata().getResourceVersion())
+                .label(Labels.REMOVED, label);
         try {
-            api.patchPvc(names, name, patch);
+            new KubernetesApi(client, names.namespace()).patch(PersistentVolumeClaim.class, name, patch);
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
                 LOG.warn("Failed to label PVC {}/{}: {}", names.namespace(), name, e.getMessage());

@@ -6,6 +6,9 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleTenant;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.tenant.TenantSecret;
+import dev.quorate.operator.execute.ClusterApi;
+import dev.quorate.operator.execute.StaleViewException;
+import dev.quorate.operator.execute.StepRefusedException;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.tenant.TenantState;
 import dev.quorate.operator.plan.tenant.TenantStep;
@@ -75,7 +78,7 @@ public final class TenantActuator {
             if (e.getCode() == HttpURLConnection.HTTP_CONFLICT || e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
                 throw new StaleViewException("An object was changed or deleted concurrently");
             }
-            if (ApiCalls.isRefusal(e) && e.getStatus() != null) {
+            if (ClusterApi.isRefusal(e) && e.getStatus() != null) {
                 throw new StepRefusedException(
                         Problem.Reason.FieldHeld,
                         "The API server refused a request: " + e.getStatus().getMessage());

@@ -8,6 +8,8 @@ import dev.quorate.admin.TenantsResponse;
 import dev.quorate.operator.act.AdminClients.Endpoint;
 import dev.quorate.operator.client.ReconcileThreads;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.StaleViewException;
+import dev.quorate.operator.execute.StepRefusedException;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.tenant.TenantListing;
 import io.fabric8.kubernetes.client.KubernetesClient;

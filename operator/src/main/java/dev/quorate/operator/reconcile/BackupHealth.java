@@ -10,6 +10,7 @@ import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.ProblemStatus;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.execute.JobProgress;
 import dev.quorate.operator.status.ProblemStatuses;
 import dev.quorate.operator.status.StatusReason;
 import java.time.Instant;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * affected, because the members serve.
  */
 public final class BackupHealth {
-    /** How the message of a backup begins whose Pod cannot start. */
-    public static final String CANNOT_START = "The Pod of Job ";
-
     private static final String DEGRADED = "Degraded";
     private static final Set<String> REASONS =
             Set.of(StatusReason.BackupFailed.name(), StatusReason.ScheduleRefused.name());
@@ -175,7 +173,7 @@ public final class BackupHealth {
                         Stream.concat(in(report.backups(), Phase.Pending), in(report.backups(), Phase.Running))
                                 .flatMap(BackupHealth::readiness)
                                 .map(Outcome::message)
-                                .filter(message -> message.startsWith(CANNOT_START)),
+                                .filter(message -> message.startsWith(JobProgress.CANNOT_START)),
                         Stream.ofNullable(backup)
                                 .flatMap(last ->
                                         outcome(last.lastFailure(), last.lastFailureTime(), last.lastFailureMessage()))

@@ -113,19 +113,22 @@ final class EnsembleObserver {
                         .map(ObservedPvc::id)
                         .toList());
         var partial = new ObservedState(
-                        clockMs.getAsLong(),
-                        new ObservedState.Resource(
-                                names,
-                                owner,
-                                rollout.withImage(dataPvcs(ensemble, names), serverImage),
-                                ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
-                                rebootstrapToken),
-                        pvcs,
-                        pods,
-                        poller.latestReports(ResourceID.fromResource(ensemble), pods.values()),
-                        configMaps(ensemble, names, pods),
-                        PlanningInputs.NONE)
-                .with(defaults);
+                clockMs.getAsLong(),
+                new ObservedState.Resource(
+                        names,
+                        owner,
+                        defaults.applyTo(rollout.withImage(dataPvcs(ensemble, names), serverImage)),
+                        ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
+                        rebootstrapToken,
+                        null,
+                        List.of(),
+                        false,
+                        defaults),
+                pvcs,
+                pods,
+                poller.latestReports(ResourceID.fromResource(ensemble), pods.values()),
+                configMaps(ensemble, names, pods),
+                PlanningInputs.NONE);
         return identity.map(known -> withNodesUnfitForLeader(
                         complete(partial, ensemble, state.secrets(), known, polled)
                                 .with(planningInputs(partial, ensemble, state.timers(), known)),

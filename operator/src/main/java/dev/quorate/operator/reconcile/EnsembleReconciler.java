@@ -7,14 +7,15 @@ import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.IdentifyingLabels;
+import dev.quorate.operator.act.KubernetesApi;
 import dev.quorate.operator.act.PlanHintWriter;
 import dev.quorate.operator.act.PodReadiness;
 import dev.quorate.operator.act.RemovedPvcLabels;
 import dev.quorate.operator.act.RoleLabels;
-import dev.quorate.operator.act.ViewCheck;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.client.ReconcileThreads;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.ViewCheck;
 import dev.quorate.operator.plan.pods.RoleLabelPlanner;
 import dev.quorate.operator.plan.pods.UnreachableMembers;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -211,7 +212,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         var rollout = new RolloutFollower(fleet, ensemble);
         ObservedState observed = observe(ensemble, state, rollout, polled);
         state.admin().update(observed);
-        var check = new ViewCheck(client, ensemble, observed, rollout::isCurrent);
+        var check = new ViewCheck(
+                new KubernetesApi(client, observed.names().namespace()), ensemble, observed, rollout::isCurrent);
         boolean awaitsLabels = awaitsLabels(observed, state);
         Optional<Outcome> recorded = awaitsLabels ? Optional.empty() : recordExits(observed, check);
         if (awaitsLabels || recorded.isPresent() || (!polled && !observed.pods().isEmpty())) {

@@ -10,6 +10,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.QuorateResource;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.execute.ClusterApi;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.status.ProblemStatuses;
 import dev.quorate.operator.status.StalledCondition;
@@ -129,7 +130,7 @@ public final class FaultIsolation<P extends QuorateResource<?, ?>> {
         }
         if (failure instanceof KubernetesClientException call
                 && !(call.getCause() instanceof JsonProcessingException)) {
-            return Actuator.isRefusal(call)
+            return ClusterApi.isRefusal(call)
                     ? Optional.of("The API server refused a request: "
                             + (call.getStatus() == null
                                     ? call.getCode()

@@ -2,8 +2,9 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.ApiFailures;
-import dev.quorate.operator.act.StaleViewException;
-import dev.quorate.operator.act.StepRefusedException;
+import dev.quorate.operator.execute.ClusterApi;
+import dev.quorate.operator.execute.StaleViewException;
+import dev.quorate.operator.execute.StepRefusedException;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -94,7 +95,7 @@ final class StepRunner {
         }
 
         boolean isRefusal() {
-            return failure == null ? isHeld() || hasReason(Problem.Reason.StepFailed) : Actuator.isRefusal(failure);
+            return failure == null ? isHeld() || hasReason(Problem.Reason.StepFailed) : ClusterApi.isRefusal(failure);
         }
 
         /** Returns whether nothing but a field that another writer overrides, or the feature level, is held up. */

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
 import dev.quorate.testkit.NeedsLinux;

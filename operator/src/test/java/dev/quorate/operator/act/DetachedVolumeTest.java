@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.quorate.operator.act.StubApiServer.Reply;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
 import io.fabric8.kubernetes.api.model.PodBuilder;

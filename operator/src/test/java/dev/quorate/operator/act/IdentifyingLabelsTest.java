@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.StubApiServer.Reply;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -103,7 +104,7 @@ class IdentifyingLabelsTest {
         var spec = EnsembleSpec.of(1, "image", StorageSpec.of("1Gi", null, StorageSpec.ClaimPolicy.Retain));
         return new ObservedState(
                 0,
-                new ObservedState.Resource(NAMES, OWNER, spec, "cr", null),
+                new ObservedState.Resource(NAMES, OWNER, spec, "cr", null, null, List.of(), false, Defaults.NONE),
                 new TreeMap<>(pvcs),
                 new TreeMap<>(Map.of(1, ObservedStateMapper.pod(1, pod, OWNER, 0))),
                 new TreeMap<>(),

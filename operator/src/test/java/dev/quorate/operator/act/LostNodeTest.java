@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.pods.UnreachableMembers.Suspects;
 import dev.quorate.operator.plan.state.TestPod;
 import dev.quorate.operator.plan.step.Step;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.operator.act.StubApiServer.Reply;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.RecordNodes.Note;
 import dev.quorate.operator.plan.step.Step.RecordNodes.Waiting;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.crds.EnsembleNames;
 import dev.quorate.operator.act.StubApiServer.Reply;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.testkit.NeedsLinux;
 import io.fabric8.kubernetes.api.model.PodBuilder;

@@ -3,6 +3,7 @@ package dev.quorate.operator.act;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.operator.act.StubApiServer.Reply;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.StubApiServer.Reply;
+import dev.quorate.operator.execute.StaleViewException;
+import dev.quorate.operator.execute.ViewCheck;
 import dev.quorate.operator.plan.state.TestPod;
 import dev.quorate.operator.plan.state.TestPvc;
 import dev.quorate.operator.plan.state.TestState;
@@ -54,7 +56,8 @@ class ViewCheckTest {
                     .pods(Map.of(1, new TestPod(1).uid("p").build()))
                     .pvcs(Map.of(1, new TestPvc(1).build()))
                     .build();
-            return catchThrowable(new ViewCheck(api.client(), cached, observed, () -> isRolloutCurrent)::run);
+            return catchThrowable(new ViewCheck(
+                    new KubernetesApi(api.client(), "ns"), cached, observed, () -> isRolloutCurrent)::run);
         }
     }
 

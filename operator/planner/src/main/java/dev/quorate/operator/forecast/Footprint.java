@@ -25,7 +25,11 @@ public record Footprint(List<String> objects, long cpuMillis, long memoryBytes, 
         BiConsumer<String, Quantity> add = (resource, amount) ->
                 requests.merge(resource, amount.getNumericalAmount().doubleValue(), Double::sum);
         for (HasMetadata object : settled.objects()) {
-            if (object.getMetadata().getLabels().containsKey(Labels.ENSEMBLE)) {
+            // The ConfigMap that admits a Pod has a random name.
+            if (object.getMetadata().getLabels().containsKey(Labels.ENSEMBLE)
+                    && !object.getMetadata()
+                            .getName()
+                            .startsWith(settled.names().admission(""))) {
                 names.add(object.getKind() + "/" + object.getMetadata().getName());
             }
             if (object instanceof PersistentVolumeClaim pvc) {

@@ -5,6 +5,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
+import dev.quorate.operator.execute.MetadataPatch;
 import dev.quorate.operator.forecast.Forecast.Obstacle;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.Planner;
@@ -184,7 +185,7 @@ final class Rehearsal {
     }
 
     private boolean isAllowed(Step.ExpandPvc expand) {
-        var pvc = (PersistentVolumeClaim) cluster.objects.get(SimulatedObjects.PVC, expand.pvc());
+        var pvc = cluster.objects.require(PersistentVolumeClaim.class, expand.pvc());
         String name = pvc.getSpec().getStorageClassName();
         Map<String, Boolean> classes = cluster.surroundings.expandable();
         return classes == null || (name != null && classes.getOrDefault(name, false));
@@ -235,7 +236,7 @@ final class Rehearsal {
             case MaintenanceWindow ->
                 cluster.spec = cluster.spec.toBuilder().maintenance(null).build();
             case UpgradePending -> cluster.now = cluster.now.plusSeconds(cluster.spec.levelSettleSeconds());
-            case SwitchingTls -> cluster.annotations.put(TlsAnnotations.DISCONNECT_CLIENTS, "true");
+            case SwitchingTls -> cluster.annotations().put(TlsAnnotations.DISCONNECT_CLIENTS, "true");
             case Restoring ->
                 observed.pvcs().values().stream()
                         .filter(pvc -> pvc.recorded().restore() != null)
@@ -255,10 +256,11 @@ final class Rehearsal {
 
     /** Stands in for the restore Job. */
     private void fill(ObservedPvc pvc) {
-        cluster.objects.annotatePvc(pvc.name(), Labels.RESTORE, null);
+        var patch = new MetadataPatch().annotate(Labels.RESTORE, null);
         RestoreStaging.request(observed)
-                .ifPresent(request -> cluster.objects.annotatePvc(
-                        pvc.name(), Labels.RESTORED_FROM, request.backup().file()));
+                .ifPresent(request ->
+                        patch.annotate(Labels.RESTORED_FROM, request.backup().file()));
+        cluster.objects.patch(PersistentVolumeClaim.class, pvc.name(), patch);
     }
 
     private void conclude(Problem problem) {

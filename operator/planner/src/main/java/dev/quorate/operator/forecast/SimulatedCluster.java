@@ -1,8 +1,5 @@
 package dev.quorate.operator.forecast;
 
-import static dev.quorate.operator.forecast.SimulatedObjects.POD;
-import static dev.quorate.operator.forecast.SimulatedObjects.PVC;
-
 import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRollout;
@@ -11,9 +8,7 @@ import dev.quorate.crds.ProblemStatus;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ImagePin;
-import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.config.MemberAuth;
-import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.config.ServerSettings;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.CommonMetadata;
@@ -23,6 +18,7 @@ import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.network.BindingSecret;
 import dev.quorate.operator.desired.pod.PodStartGate;
+import dev.quorate.operator.execute.StepExecutor;
 import dev.quorate.operator.observe.ObservedStateMapper;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.fleet.Assignment;
@@ -64,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * An ensemble on which every step succeeds. It decides nothing. Its Pods and PVCs are copies of the real ones. Its other
  * objects are those that the stored spec asks for, and its Secrets are stand-ins.
  */
-final class SimulatedCluster {
+final class SimulatedCluster implements StepExecutor.Generator {
     /** Serving members count as steady for at least this long, so a forecast includes what follows a quiet minute. */
     private static final long STEADY_MS = 60_000;
 
@@ -73,13 +69,14 @@ final class SimulatedCluster {
     final SimulatedObjects objects = new SimulatedObjects();
     final SimulatedMembers members = new SimulatedMembers();
     final Surroundings surroundings;
-    final Map<String, String> annotations = new TreeMap<>();
+
     final List<ProblemStatus> reported;
     EnsembleSpec spec;
     Instant now;
 
     private final ResourceNames names;
     private final String uid;
+    private int startedPods;
     private @Nullable String followedRollout;
     private @Nullable String rolloutImage;
 
@@ -93,12 +90,10 @@ final class SimulatedCluster {
         spec = stored.getSpec();
         followedRollout = spec.rolloutName();
         reported = ProblemStatuses.of(stored.getStatus()).toList();
-        annotations.putAll(stored.getMetadata().getAnnotations());
+        apply(stored);
         surroundings.objects().forEach(objects::put);
         members.load(find(), stored.getStatus());
-        objects.all(Pod.class).stream()
-                .filter(Pod::isMarkedForDeletion)
-                .forEach(pod -> objects.remove(POD, pod.getMetadata().getName()));
+        objects.all(Pod.class).stream().filter(Pod::isMarkedForDeletion).forEach(objects::delete);
         if (!surroundings.objects().isEmpty()) {
             ObservedState observed = observe();
             IdentityResolver.of(observed).ifPresent(identity -> assumeOtherObjects(observed, identity));
@@ -125,8 +120,23 @@ final class SimulatedCluster {
 
     void apply(Ensemble ensemble) {
         spec = ensemble.getSpec();
-        annotations.clear();
-        annotations.putAll(ensemble.getMetadata().getAnnotations());
+        var stored = new Ensemble();
+        stored.setMetadata(ensemble.getMetadata()
+                .edit()
+                .withName(names.ensemble())
+                .withUid(uid)
+                .withDeletionTimestamp(null)
+                .build());
+        objects.put(stored);
+    }
+
+    private Ensemble ensemble() {
+        return objects.require(Ensemble.class, names.ensemble());
+    }
+
+    /** Returns the annotations of the Ensemble, which the caller may change. */
+    Map<String, String> annotations() {
+        return ensemble().getMetadata().getAnnotations();
     }
 
     /** Lets the members that are down come back. */
@@ -162,16 +172,18 @@ final class SimulatedCluster {
             });
         }
         var all = new ArrayList<>(objects.all(HasMetadata.class));
+        all.remove(ensemble());
         MemberAuth.mounts(spec)
                 .forEach(mount -> all.add(secret(
                         new ObjectMetaBuilder().withName(mount.secret()).build(),
                         List.of(AuthSpec.PASSWORD_KEY, AuthSpec.KEYTAB_KEY))));
         var inputs = new ObservedState.PlanningInputs(
                 now,
-                ObservedStateMapper.membersToReplace(names.ensemble(), annotations.get(Labels.REPLACE)),
+                ObservedStateMapper.membersToReplace(
+                        names.ensemble(), annotations().get(Labels.REPLACE)),
                 new ObservedState.Timers(steadyMs, Map.of(), Long.MAX_VALUE),
                 new ObservedState.MemberNodes(members.zones, Map.of(), Set.of()),
-                annotations,
+                annotations(),
                 surroundings.policy().namespace(),
                 pvcs(names::logPvc),
                 Refusals.NONE);
@@ -182,13 +194,13 @@ final class SimulatedCluster {
         List<PersistentVolumeClaim> data = objects.all(PersistentVolumeClaim.class).stream()
                 .filter(pvc -> Labels.memberId(pvc, names::pvc).isPresent())
                 .toList();
-        Defaults defaults = Defaults.stored(annotations, data).orElse(Defaults.ALL);
+        Defaults defaults = Defaults.stored(annotations(), data).orElse(Defaults.ALL);
         return new ObservedState.Resource(
                 names,
                 owner(),
                 defaults.applyTo(specWithImage()),
-                annotations.get(Labels.FOUNDED),
-                annotations.get(Labels.FOUND_AGAIN),
+                annotations().get(Labels.FOUNDED),
+                annotations().get(Labels.FOUND_AGAIN),
                 spec.rolloutName() == null ? null : LevelHold.because("The rollout decides on the feature level"),
                 List.of(),
                 true,
@@ -259,95 +271,35 @@ final class SimulatedCluster {
         return secret.build();
     }
 
-    /** The switch has no default, so that a new kind of step does not compile until a forecast knows its result. */
+    /** Runs the operator's own code for the step, and then does what the kubelet and the members would. */
     void perform(Step step) {
-        switch (step) {
-            case Step.Bootstrap bootstrap -> bootstrap.missing().forEach(objects::bind);
-            case Step.AddLearners add -> add.pvcs().forEach(objects::bind);
-            case Step.ExpandPvc expand -> objects.expand(expand.pvc(), expand.size());
-            case Step.DeletePvc delete -> objects.remove(PVC, delete.pvc());
-            case Step.DeleteUnboundPvcs delete -> delete.uidsByPvc().keySet().forEach(pvc -> objects.remove(PVC, pvc));
-            case Step.StartMembers start -> start.starts().forEach(this::start);
-            case Step.EvictMember restart -> objects.remove(POD, restart.pod());
-            case Step.RestartBroken restart -> objects.remove(POD, restart.pod());
-            case Step.RestartUnready restart -> objects.remove(POD, restart.pod());
-            case Step.DeleteRemovedPod delete -> objects.remove(POD, delete.pod());
-            case Step.StopMembers stop -> stop.uidsByPod().keySet().forEach(pod -> objects.remove(POD, pod));
-            case Step.ChangeMembers change -> members.reconfigure(change);
-            case Step.RecoverQuorum recovery -> members.recover(recovery);
-            case Step.HandOverLeader _ -> members.handOver();
-            case Step.MoveLeader move -> members.leader = move.successor().id();
-            case Step.RaiseFeatureLevel raise -> members.level = raise.level();
-            case Step.ChangeSettings change ->
-                change.members().forEach(to -> members.settings.put(to.id(), change.settings()));
-            case Step.ApplyObjects apply -> apply.objects().forEach(objects::put);
-            case Step.CreateObject(PersistentVolumeClaim pvc) -> objects.bind(pvc);
-            case Step.CreateObject create -> objects.put(create.object());
-            case Step.SwitchCluster change -> switchCluster(change);
-            case Step.RecordEpoch record -> annotations.put(Labels.EPOCH, Long.toString(record.epoch()));
-            case Step.LowerBudget lower -> objects.put(lower.budget());
-            case Step.WriteSecret write -> objects.put(write.secret());
-            case Step.DeleteObject delete -> objects.remove(delete.kind(), delete.name());
-            case Step.CreateCredentials _ ->
-                objects.put(secret(owner().metadata(names, names.credentials()), Credentials.KEYS));
-            case Step.Adopt adopt ->
-                adopt.orphans().forEach(each -> objects.setOwner(each.kind(), each.name(), owner().reference()));
-            case Step.SetPvcOwners set -> set.pvcs().forEach(each -> objects.setOwner(PVC, each.pvc(), each.owner()));
-            case Step.LabelPods label ->
-                label.labelsByPod().forEach((pod, labels) -> objects.patch(POD, pod, labels, new TreeMap<>()));
-            case Step.UpdateMetadata update -> update.changes().forEach(this::patch);
-            case Step.MarkPvcsRemoved mark ->
-                mark(mark.pvcs(), Labels.REMOVED, mark.kept() ? Labels.KEPT : Labels.TO_DELETE);
-            case Step.UnmarkPvcs unmark -> mark(unmark.pvcs(), Labels.REMOVED, null);
-            case Step.MarkBootstrapped mark -> {
-                annotations.put(Labels.FOUNDED, mark.clusterId());
-                mark(mark.pvcs(), Labels.FOUNDED, mark.clusterId());
-            }
-            case Step.RecordNodes nodes -> nodes.notes().forEach(this::recordNode);
-            case Step.RecordInputs inputs -> inputs.notes().forEach(this::recordInputs);
-            case Step.RecordNamespace _ -> {} // A forecast reads no Namespace.
-            // Rehearsal skips the rules of these four.
-            case Step.IssueCertificate _ -> {}
-            case Step.OfferCredentials _ -> {}
-            case Step.RebalanceClients _ -> {}
-            case Step.RequestBackup _ -> {}
-            case Step.Wait _ -> {}
-            case Step.Done _ -> {}
+        ensemble().setSpec(spec);
+        new StepExecutor(objects, members, this, names, owner()).perform(step, () -> {});
+        if (step instanceof Step.StartMembers start) {
+            start.starts().forEach(this::run);
+        } else if (step instanceof Step.SwitchCluster) {
+            members.startOver();
         }
     }
 
-    private void switchCluster(Step.SwitchCluster change) {
-        mark(change.oldPvcs(), Labels.REMOVED, Labels.KEPT);
-        change.oldPvcs().forEach(pvc -> objects.setOwner(PVC, pvc, null));
-        mark(Stream.of(change.pvc(), change.logPvc()).filter(Objects::nonNull).toList(), Labels.REMOVED, null);
-        objects.annotatePvc(change.pvc(), Labels.IMAGE, change.image());
-        annotations.put(Labels.FOUNDED, change.clusterId());
-        members.startOver();
-    }
-
-    private void start(Step.StartMembers.Start start) {
+    private void run(Step.StartMembers.Start start) {
         int id = Labels.memberId(start.pod(), names::pod).orElseThrow();
         members.settings.put(id, ServerSettings.live(spec));
-        objects.run(start.pod(), start.pvcNode(), !members.down.contains(id), now);
+        objects.run(objects.require(Pod.class, names.pod(id)), start.pvcNode(), !members.down.contains(id), now);
     }
 
-    private void patch(Step.UpdateMetadata.Change change) {
-        CommonMetadata.Patch patch = change.patch();
-        objects.patch(change.kind(), change.name(), patch.labels(), patch.annotations());
+    @Override
+    public String secret() {
+        return STAND_IN;
     }
 
-    private void mark(List<String> pvcs, String key, @Nullable String value) {
-        pvcs.forEach(pvc -> objects.annotatePvc(pvc, key, value));
+    @Override
+    public String uniqueName() {
+        return Integer.toString(++startedPods);
     }
 
-    private void recordNode(Step.RecordNodes.Note note) {
-        objects.annotatePvc(note.pvc(), Labels.NODE, note.node());
-        objects.annotatePvc(note.pvc(), Labels.NODE_CLAIM, note.pvcUid());
-    }
-
-    private void recordInputs(Step.RecordInputs.ReadyWith note) {
-        PodInputs inputs = note.inputs();
-        objects.annotatePvc(note.pvc(), Labels.INPUTS, inputs == null ? null : inputs.text());
-        objects.annotatePvc(note.pvc(), Labels.INPUTS_OF, uid);
+    @Override
+    public Secret issue(Step.IssueCertificate step) {
+        throw new IllegalStateException("A forecast skips the rule that issues certificates");
     }
 }

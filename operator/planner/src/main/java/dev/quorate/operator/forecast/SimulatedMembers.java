@@ -7,6 +7,8 @@ import dev.quorate.operator.desired.config.MemberLine;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.config.ServerSettings;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.execute.MemberApi;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.rollout.SettingRules;
 import dev.quorate.operator.plan.rollout.StartupSpecSelector;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -15,6 +17,7 @@ import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.PlanHints;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Stands in for the members' processes. They begin as the status describes them, and obey each command at once. */
-final class SimulatedMembers {
+final class SimulatedMembers implements MemberApi {
     /** The members that do not serve for a cause of their own. A restart is not assumed to help them. */
     final SortedSet<Integer> down = new TreeSet<>();
 
@@ -44,6 +47,7 @@ final class SimulatedMembers {
     private final SortedSet<Integer> observers = new TreeSet<>();
     private final Set<Integer> advertised = new TreeSet<>();
     private final Map<String, Integer> levelsByImage = new TreeMap<>();
+    private SortedMap<Integer, MemberReport> reports = new TreeMap<>();
     private int highestId;
     private int treePercent;
 
@@ -108,7 +112,14 @@ final class SimulatedMembers {
         observers.removeAll(voters);
     }
 
-    void reconfigure(Step.ChangeMembers change) {
+    /** Repeats the last poll, from which the step was planned. */
+    @Override
+    public MemberReport report(Contact member) {
+        return Optional.ofNullable(reports.get(member.id())).orElseThrow(() -> new StaleViewException("No response"));
+    }
+
+    @Override
+    public void reconfigure(Step.ChangeMembers change) {
         for (MemberLine line : change.add()) {
             int id = line.id();
             Stream.of(voters, observers, advertised).forEach(set -> set.remove(id));
@@ -122,7 +133,8 @@ final class SimulatedMembers {
         observers.removeAll(change.remove());
     }
 
-    void recover(Step.RecoverQuorum recovery) {
+    @Override
+    public void recover(Step.RecoverQuorum recovery) {
         observers.addAll(voters);
         observers.removeAll(recovery.lost());
         observers.remove(recovery.member().id());
@@ -136,11 +148,32 @@ final class SimulatedMembers {
     }
 
     /** The real leader chooses its successor. */
-    void handOver() {
+    @Override
+    public void handOver(Contact from) {
         leader = voters.stream()
                 .filter(id -> id != leader && !down.contains(id))
                 .findFirst()
                 .orElse(leader);
+    }
+
+    @Override
+    public void moveLeader(Step.MoveLeader step) {
+        leader = step.successor().id();
+    }
+
+    @Override
+    public int rebalance(Contact member, long targetConnections) {
+        return 0;
+    }
+
+    @Override
+    public void changeSettings(Contact member, SortedMap<String, String> wanted) {
+        settings.put(member.id(), wanted);
+    }
+
+    @Override
+    public void raiseLevel(Contact from, int wanted) {
+        level = wanted;
     }
 
     /** Lets the members that have a Pod bootstrap and elect a leader, and returns their reports. */
@@ -157,7 +190,7 @@ final class SimulatedMembers {
         } else if (!voting.contains(leader)) {
             leader = voting.getFirst();
         }
-        var reports = new TreeMap<Integer, MemberReport>();
+        reports = new TreeMap<>();
         running.forEach(id -> reports.put(id, report(found, id, identity.clusterId())));
         return reports;
     }

@@ -1,41 +1,44 @@
 package dev.quorate.operator.forecast;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.operator.desired.meta.Selectors;
+import dev.quorate.operator.execute.ClusterApi;
+import dev.quorate.operator.execute.MetadataPatch;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Secret;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Stands in for Kubernetes: it stores an ensemble's objects, and starts Pods and binds PVCs at once. */
-final class SimulatedObjects {
-    static final String POD = "Pod";
-    static final String PVC = "PersistentVolumeClaim";
-
+/** Stands in for Kubernetes: it stores an ensemble's objects, refuses nothing, and binds PVCs at once. */
+final class SimulatedObjects implements ClusterApi {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Map<String, HasMetadata> objects = new TreeMap<>();
+    private int version;
 
-    /** Stores a copy, so that several simulations can start from the same objects. */
-    void put(HasMetadata object) {
-        HasMetadata copy = JSON.convertValue(object, object.getClass());
-        String key = copy.getKind() + "/" + copy.getMetadata().getName();
-        copy.getMetadata().setUid(Objects.requireNonNullElse(copy.getMetadata().getUid(), key));
-        objects.put(key, copy);
+    private static String key(Class<?> kind, String name) {
+        return kind.getSimpleName() + "/" + name;
     }
 
-    void remove(String kind, String name) {
-        objects.remove(kind + "/" + name);
+    /** Stores a copy, so that several simulations can start from the same objects. */
+    @SuppressWarnings("unchecked")
+    <T extends HasMetadata> T put(T object) {
+        T copy = (T) JSON.convertValue(object, object.getClass());
+        String key = key(copy.getClass(), copy.getMetadata().getName());
+        copy.getMetadata().setUid(Objects.requireNonNullElse(copy.getMetadata().getUid(), key));
+        copy.getMetadata().setResourceVersion(Integer.toString(++version));
+        objects.put(key, copy);
+        return copy;
     }
 
     <T extends HasMetadata> List<T> all(Class<T> kind) {
@@ -45,44 +48,86 @@ final class SimulatedObjects {
                 .toList();
     }
 
-    HasMetadata get(String kind, String name) {
-        return Objects.requireNonNull(objects.get(kind + "/" + name), name);
+    <T extends HasMetadata> T require(Class<T> kind, String name) {
+        return Objects.requireNonNull(get(kind, name), name);
     }
 
-    /** A null value removes the annotation. */
-    void annotatePvc(String pvc, String key, @Nullable String value) {
-        get(PVC, pvc).getMetadata().getAnnotations().compute(key, (same, old) -> value);
+    @Override
+    public <T extends HasMetadata> @Nullable T get(Class<T> kind, String name) {
+        return kind.cast(objects.get(key(kind, name)));
     }
 
-    void patch(
-            String kind, String name, Map<String, @Nullable String> labels, Map<String, @Nullable String> annotations) {
-        ObjectMeta metadata = get(kind, name).getMetadata();
-        labels.forEach((key, value) -> metadata.getLabels().compute(key, (same, old) -> value));
-        annotations.forEach((key, value) -> metadata.getAnnotations().compute(key, (same, old) -> value));
+    @Override
+    public <T extends HasMetadata> List<T> list(Class<T> kind, Map<String, String> labels) {
+        return all(kind).stream()
+                .filter(object -> Selectors.matches(
+                        Selectors.of(labels), object.getMetadata().getLabels()))
+                .toList();
     }
 
-    void setOwner(String kind, String name, @Nullable OwnerReference owner) {
-        get(kind, name)
-                .getMetadata()
-                .setOwnerReferences(Stream.ofNullable(owner).toList());
+    @Override
+    public NodeState nodeState(String node, @Nullable String volume) {
+        return NodeState.READY;
     }
 
-    /** Stores the PVC with a volume of the size that it requests. */
+    @Override
+    public <T extends HasMetadata> T create(T object) {
+        T stored = put(object);
+        if (stored instanceof PersistentVolumeClaim pvc) {
+            bind(pvc);
+        }
+        return stored;
+    }
+
+    @Override
+    public void dryRun(HasMetadata object) {}
+
+    @Override
+    public HasMetadata apply(HasMetadata object, @Nullable HasMetadata live) {
+        return put(object);
+    }
+
+    @Override
+    public Secret update(Secret secret) {
+        return put(secret);
+    }
+
+    @Override
+    public <T extends HasMetadata> @Nullable T patch(Class<T> kind, String name, MetadataPatch patch) {
+        T object = get(kind, name);
+        if (object != null) {
+            object.setMetadata(patch.applyTo(object.getMetadata()).orElseThrow());
+        }
+        return object;
+    }
+
+    @Override
+    public void resize(String name, String size) {
+        var pvc = require(PersistentVolumeClaim.class, name);
+        pvc.getSpec().getResources().getRequests().put("storage", new Quantity(size));
+        bind(pvc);
+    }
+
+    @Override
+    public void delete(HasMetadata live) {
+        objects.remove(key(live.getClass(), live.getMetadata().getName()));
+    }
+
+    @Override
+    public boolean evict(String pod, String uid) {
+        delete(require(Pod.class, pod));
+        return true;
+    }
+
+    /** Gives a stored PVC a volume of the size that it requests. */
     void bind(PersistentVolumeClaim pvc) {
         pvc.setStatus(new PersistentVolumeClaimStatusBuilder()
                 .withPhase("Bound")
                 .withCapacity(pvc.getSpec().getResources().getRequests())
                 .build());
-        put(pvc);
     }
 
-    void expand(String name, String size) {
-        var pvc = (PersistentVolumeClaim) get(PVC, name);
-        pvc.getSpec().getResources().getRequests().put("storage", new Quantity(size));
-        bind(pvc);
-    }
-
-    /** Stores the Pod as running. One that has no node gets one of its own. */
+    /** Lets a stored Pod run. One that has no node gets one of its own. */
     void run(Pod pod, @Nullable String node, boolean ready, Instant now) {
         pod.getMetadata().setCreationTimestamp(now.toString());
         pod.getSpec()
@@ -95,6 +140,5 @@ final class SimulatedObjects {
                 .withLastTransitionTime(now.toString())
                 .endCondition()
                 .build());
-        put(pod);
     }
 }

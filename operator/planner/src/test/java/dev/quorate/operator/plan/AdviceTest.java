@@ -92,7 +92,7 @@ class AdviceTest {
     }
 
     private void growSecondPvc() {
-        cluster.pvc("data-zk-2").size = "5Gi";
+        cluster.pvc("data-zk-2").setSize("5Gi");
         cluster.reconcile();
     }
 

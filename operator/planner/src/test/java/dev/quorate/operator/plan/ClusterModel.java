@@ -1,10 +1,12 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.access.AccessPolicy;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -16,9 +18,11 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +32,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -58,13 +63,11 @@ final class ClusterModel {
         long goneAtMs = Long.MAX_VALUE;
 
         long unreadySinceMs;
+        long readySinceMs;
         long createdAtMs;
 
         /** Whether required anti-affinity ruled out a node at the last attempt to schedule the Pod. */
         boolean repelled;
-
-        @Nullable
-        String voterLabel;
 
         SortedMap<String, String> settings;
 
@@ -73,6 +76,11 @@ final class ClusterModel {
             this.settings = settings;
             this.uid = uid;
             this.pod = pod;
+        }
+
+        @Nullable
+        String voterLabel() {
+            return pod.getMetadata().getLabels().get(Labels.VOTER);
         }
     }
 
@@ -110,11 +118,18 @@ final class ClusterModel {
     /** The annotations of the Ensemble. */
     final Map<String, String> annotations = new TreeMap<>();
 
+    /** What the operator chooses for a new ensemble. {@code NONE} stands for an operator that knows no defaults. */
+    Defaults newDefaults = Defaults.NONE;
+
+    /** The Ensemble as each observation has seen it. */
+    private final Map<ObservedState, Ensemble> ensembles = new IdentityHashMap<>();
+
     AccessPolicy policy = AccessPolicy.NONE;
 
     final ModelTls tls = new ModelTls(this);
     final ModelCredentials keys = new ModelCredentials(this);
-    private final ModelObserver observer = new ModelObserver(this);
+    final ModelApi api = new ModelApi(this);
+    final ModelObserver observer = new ModelObserver(this);
     final ModelBalance balance = new ModelBalance(this);
     final ModelRestore restore = new ModelRestore(this);
     int leader;
@@ -126,8 +141,6 @@ final class ClusterModel {
     final SortedMap<Integer, ModelPvc> logPvcs = new TreeMap<>();
     /** Members whose line in the configuration has no client address. */
     final SortedSet<Integer> unadvertised = new TreeSet<>();
-    /** The inputs with which members were last Ready, keyed by the uids of the Ensemble and the PVC. */
-    final Map<String, String> inputs = new TreeMap<>();
 
     final SortedMap<Integer, Member> pods = new TreeMap<>();
     final Map<String, HasMetadata> objects = new TreeMap<>();
@@ -173,9 +186,21 @@ final class ClusterModel {
         this.owner = owner;
     }
 
+    /** Returns a model whose new ensembles get one of the defaults. */
+    static ClusterModel of(int replicas, RandomGenerator random) {
+        var cluster = new ClusterModel(replicas, new Owner("zk", "first"));
+        cluster.drawDefaults(random);
+        return cluster;
+    }
+
+    void drawDefaults(RandomGenerator random) {
+        newDefaults = Defaults.values()[random.nextInt(Defaults.values().length)];
+    }
+
     /** Returns an ensemble that an earlier operator has started on {@link #OLD}. */
-    static ClusterModel ofOldRelease(int replicas) {
+    static ClusterModel ofOldRelease(int replicas, Defaults defaults) {
         var cluster = new ClusterModel(replicas, new Owner("zk", "cr"));
+        cluster.newDefaults = defaults;
         cluster.spec = Specs.spec(replicas, OLD);
         cluster.level = supportedLevel(OLD);
         cluster.operatorIsOld = true;
@@ -186,6 +211,33 @@ final class ClusterModel {
 
     String uid() {
         return "uid" + ++counter;
+    }
+
+    Instant now() {
+        return Instant.ofEpochMilli(nowMs);
+    }
+
+    Stream<ModelPvc> allPvcs() {
+        return Stream.concat(pvcs.values().stream(), logPvcs.values().stream());
+    }
+
+    /** Returns the Ensemble as the API server has it. */
+    Ensemble ensemble() {
+        var ensemble = new Ensemble();
+        ensemble.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(NAMES.namespace())
+                .withName(NAMES.ensemble())
+                .withUid(owner.uid())
+                .withResourceVersion(uid())
+                .addToAnnotations(annotations)
+                .addToAnnotations(Labels.FOUNDED, bootstrapped)
+                .build());
+        ensemble.setSpec(spec);
+        return ensemble;
+    }
+
+    Ensemble ensembleIn(ObservedState view) {
+        return Objects.requireNonNull(ensembles.get(view));
     }
 
     // What Kubernetes and the members do by themselves.
@@ -210,9 +262,7 @@ final class ClusterModel {
                 begin(member, pvc);
             }
         });
-        Stream.concat(pvcs.values().stream(), logPvcs.values().stream())
-                .filter(pvc -> pvc.stalledExpansion == null && pvc.pendingRequest == null)
-                .forEach(pvc -> pvc.capacity = pvc.size);
+        allPvcs().forEach(ModelPvc::grow);
         tls.settle();
         bootstrap();
         learn();
@@ -224,6 +274,8 @@ final class ClusterModel {
             }
             if (isReady(id)) {
                 member.unreadySinceMs = nowMs;
+            } else {
+                member.readySinceMs = nowMs;
             }
         });
     }
@@ -251,7 +303,7 @@ final class ClusterModel {
         ModelPvc log = logPvcs.get(id);
         return data != null
                 && data.home == null
-                && (data.pendingRequest != null || (data.separateLog && (log == null || log.pendingRequest != null)));
+                && (data.pending() || (data.separateLog() && (log == null || log.pending())));
     }
 
     private void begin(Member member, ModelPvc pvc) {
@@ -264,7 +316,7 @@ final class ClusterModel {
             check(
                     pvc.uid.equals(DesiredState.pvcUid(member.pod)),
                     "A member votes with the data of another PVC: " + pvc.uid);
-            check(member.node.equals(pvc.node), "A member runs on a node that is not recorded on its PVC");
+            check(member.node.equals(pvc.node()), "A member runs on a node that is not recorded on its PVC");
             member.started = true;
             pvc.processNode = member.node;
         }
@@ -294,7 +346,7 @@ final class ClusterModel {
     private void learn() {
         pvcs.forEach((id, pvc) -> {
             if (pvc.diskOf == null && runs(id) && quorumRuns()) {
-                pvc.diskOf = pvc.identity.clusterId();
+                pvc.diskOf = pvc.identity().clusterId();
             }
         });
     }
@@ -309,13 +361,21 @@ final class ClusterModel {
 
     /** Also collects objects that a stale decision created for a deleted Ensemble. */
     private void collectGarbage() {
-        Set<String> living = pods.values().stream().map(member -> member.uid).collect(Collectors.toSet());
-        objects.values()
-                .removeIf(object -> !owner.controls(object.getMetadata())
-                        && !object.getMetadata().getOwnerReferences().isEmpty()
-                        && object.getMetadata().getOwnerReferences().stream()
-                                .noneMatch(reference ->
-                                        living.contains(reference.getUid()) || reference.equals(OTHER_OWNER)));
+        Set<String> living = Stream.concat(
+                        pods.values().stream().map(member -> member.uid),
+                        allPvcs().map(pvc -> pvc.uid))
+                .collect(Collectors.toCollection(TreeSet::new));
+        living.addAll(List.of(owner.uid(), OTHER_OWNER.getUid()));
+        objects.values().removeIf(object -> {
+            List<OwnerReference> owners = object.getMetadata().getOwnerReferences();
+            var left = owners.stream()
+                    .filter(each -> living.contains(each.getUid()))
+                    .toArray(OwnerReference[]::new);
+            if (left.length < owners.size()) {
+                setOwners(object, left);
+            }
+            return left.length == 0 && !owners.isEmpty();
+        });
         List.copyOf(pods.entrySet()).stream()
                 .filter(pod -> pod.getValue().pod.getMetadata().getOwnerReferences().stream()
                         .anyMatch(reference -> !reference.equals(OTHER_OWNER)
@@ -325,11 +385,11 @@ final class ClusterModel {
 
     private void bootstrap() {
         ModelPvc any =
-                pvcs.values().stream().filter(pvc -> !pvc.removed).findFirst().orElse(null);
+                pvcs.values().stream().filter(pvc -> !pvc.removed()).findFirst().orElse(null);
         if (any == null) {
             return;
         }
-        boolean unanimous = any.identity.initialMembers().stream()
+        boolean unanimous = any.identity().initialMembers().stream()
                 .allMatch(id -> runs(id)
                         && Objects.requireNonNull(pvcs.get(id)).diskOf == null
                         && "false"
@@ -339,13 +399,14 @@ final class ClusterModel {
                                         .getAnnotations()
                                         .get(Labels.FOUNDED)));
         if (unanimous) {
-            bootstraps.add(any.identity.clusterId());
+            bootstraps.add(any.identity().clusterId());
             unadvertised.clear();
-            unadvertised.addAll(any.identity.initialMembers());
-            any.identity
+            unadvertised.addAll(any.identity().initialMembers());
+            any.identity()
                     .initialMembers()
-                    .forEach(id -> Objects.requireNonNull(pvcs.get(id)).diskOf = any.identity.clusterId());
-            voters.addAll(any.identity.initialMembers());
+                    .forEach(id -> Objects.requireNonNull(pvcs.get(id)).diskOf =
+                            any.identity().clusterId());
+            voters.addAll(any.identity().initialMembers());
             highestId = voters.last();
             configVersion = 1;
         }
@@ -473,14 +534,15 @@ final class ClusterModel {
         boolean counted = quorumStays()
                 && voters.stream()
                         .filter(id -> pods.containsKey(id))
-                        .allMatch(id -> "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel));
+                        .allMatch(id -> "true"
+                                .equals(Objects.requireNonNull(pods.get(id)).voterLabel()));
         if (!counted || voters.size() < 3 || !objects.containsKey("PodDisruptionBudget/zk-members")) {
             return;
         }
         boolean any = true;
         String before = "voters " + voters + " of " + pods.keySet() + ", labeled "
                 + pods.entrySet().stream()
-                        .filter(pod -> "true".equals(pod.getValue().voterLabel))
+                        .filter(pod -> "true".equals(pod.getValue().voterLabel()))
                         .map(Map.Entry::getKey)
                         .toList()
                 + ", "
@@ -498,9 +560,9 @@ final class ClusterModel {
     boolean evict(int id) {
         HasMetadata budget = objects.get("PodDisruptionBudget/zk-members");
         if (budget instanceof PodDisruptionBudget limits
-                && "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel)) {
+                && "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel())) {
             long healthy = pods.entrySet().stream()
-                    .filter(pod -> "true".equals(pod.getValue().voterLabel) && isReady(pod.getKey()))
+                    .filter(pod -> "true".equals(pod.getValue().voterLabel()) && isReady(pod.getKey()))
                     .filter(pod -> !pod.getValue().terminating)
                     .count();
             if (healthy - (isReady(id) ? 1 : 0)
@@ -579,7 +641,7 @@ final class ClusterModel {
     void pvcDeleted(int id) {
         ModelPvc pvc = pvcs.get(id);
         if (pvc != null) {
-            pvc.terminating = true;
+            pvc.terminate();
         }
         removeUnusedPvcs();
     }
@@ -588,16 +650,16 @@ final class ClusterModel {
     void logPvcDeleted(int id) {
         ModelPvc log = logPvcs.get(id);
         if (log != null && isMember(id)) {
-            log.terminating = true;
+            log.terminate();
             lostPvcs.add(log.uid);
         }
     }
 
     private void removeUnusedPvcs() {
-        logPvcs.entrySet().removeIf(log -> log.getValue().terminating && !pods.containsKey(log.getKey()));
+        logPvcs.entrySet().removeIf(log -> log.getValue().terminating() && !pods.containsKey(log.getKey()));
         pvcs.entrySet().removeIf(pvc -> {
             Member user = pods.get(pvc.getKey());
-            boolean goes = pvc.getValue().terminating && (user == null || user.node == null);
+            boolean goes = pvc.getValue().terminating() && (user == null || user.node == null);
             if (goes && (isMember(pvc.getKey()) || !isBootstrapped())) {
                 lostPvcs.add(pvc.getValue().uid);
             }
@@ -608,7 +670,7 @@ final class ClusterModel {
 
     /** A new Ensemble without any member's PVC is a different cluster that only shares the name. */
     private void resetIfNoPvcIsLeft() {
-        if (bootstrapped == null && isBootstrapped() && pvcs.values().stream().allMatch(pvc -> pvc.removed)) {
+        if (bootstrapped == null && isBootstrapped() && pvcs.values().stream().allMatch(pvc -> pvc.removed())) {
             bootstraps.clear();
             voters.clear();
             observers.clear();
@@ -633,11 +695,8 @@ final class ClusterModel {
     void ensembleRecreated() {
         List.copyOf(pods.keySet()).forEach(this::deletePod);
         objects.clear();
-        pvcs.values().forEach(pvc -> pvc.owned = false);
-        logPvcs.values().forEach(pvc -> pvc.owned = false);
-        owner = new Owner("zk", uid());
-        bootstrapped = null;
-        if (pvcs.values().stream().allMatch(pvc -> pvc.removed)) { // no member of the previous cluster remains
+        newEnsemble();
+        if (pvcs.values().stream().allMatch(pvc -> pvc.removed())) { // no member of the previous cluster remains
             bootstraps.clear();
             voters.clear();
             observers.clear();
@@ -651,9 +710,20 @@ final class ClusterModel {
         Stream.concat(pods.values().stream().map(member -> member.pod), objects.values().stream())
                 .filter(object -> owner.controls(object.getMetadata()))
                 .forEach(ClusterModel::setOwners);
-        Stream.concat(pvcs.values().stream(), logPvcs.values().stream()).forEach(pvc -> pvc.owned = false);
+        newEnsemble();
+    }
+
+    /** The manifest has none of the operator's annotations. */
+    private void newEnsemble() {
+        allPvcs().filter(ModelPvc::owned).forEach(ModelPvc::setOwners);
         owner = new Owner("zk", uid());
         bootstrapped = null;
+        annotations.keySet().removeAll(Set.of(Labels.DEFAULTS));
+    }
+
+    /** The operator loses what it keeps in memory. */
+    void operatorRestarts() {
+        observer.forgetTimers();
     }
 
     static void setOwners(HasMetadata object, OwnerReference... owners) {
@@ -675,9 +745,11 @@ final class ClusterModel {
     ObservedState observe() {
         ObservedState observed = observer.take();
         var access = new AccessCheck(policy, name -> Optional.ofNullable(tls.secret(name)));
-        return CordonHold.addTo(
+        ObservedState view = CordonHold.addTo(
                 observed.with(access.ofMembers(spec, observed)),
                 pod -> pod.node() != null && cordoned.contains(pod.node()));
+        ensembles.put(view, ensemble());
+        return view;
     }
 
     boolean isBad(Member member) {

@@ -88,7 +88,7 @@ class CordonHoldTest {
         apply("replicas", "4");
         assertThat(cluster.members()).hasSize(4);
         apply("storage/size", "3Gi");
-        assertThat(Objects.requireNonNull(cluster.pvcs.get(2)).size).isEqualTo("3Gi");
+        assertThat(Objects.requireNonNull(cluster.pvcs.get(2)).size()).isEqualTo("3Gi");
         apply("hibernated", "true");
         assertThat(cluster.pods).isEmpty();
     }

@@ -177,7 +177,7 @@ class ForecastTest {
 
     @Test
     void existingProblemRefusesOnlyWhatItBlocks() {
-        cluster.pvc("data-zk-1").size = "2Gi";
+        cluster.pvc("data-zk-1").setSize("2Gi");
         assertThat(forecast("replicas", "3").verdict()).isEqualTo(Verdict.Unchanged);
         assertThat(forecast("restartedAt", "now").verdict()).isEqualTo(Verdict.Disruptive);
         apply("config/tickTime", "'0'");

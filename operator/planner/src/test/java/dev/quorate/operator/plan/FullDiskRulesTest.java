@@ -47,6 +47,6 @@ class FullDiskRulesTest {
                 night);
         cluster.full.addAll(List.of(2, 3));
         run();
-        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size).containsExactly("1Gi", "2Gi", "2Gi");
+        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size()).containsExactly("1Gi", "2Gi", "2Gi");
     }
 }

@@ -123,9 +123,12 @@ class HeldBackSpecTest {
     void inSyncMembersThatStayUnreadyDoNotWaitForWindow() {
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
         cluster.reconcile();
-        cluster.pods.forEach((id, member) -> cluster.inputs.put(
-                "cr" + cluster.pvc("data-zk-" + id).uid,
-                member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))); // they were Ready earlier
+        cluster.pods.forEach((id, member) -> { // they were Ready earlier
+            ModelPvc pvc = cluster.pvc("data-zk-" + id);
+            pvc.annotate(
+                    Labels.INPUTS, member.pod.getMetadata().getAnnotations().get(Labels.INPUTS));
+            pvc.annotate(Labels.INPUTS_OF, "cr");
+        });
         cluster.spec = atNight(3, "i:1");
         cluster.reconcile();
         assertThat(cluster.images()).as("the problem may be transient").containsExactly(ClusterModel.UNREADY);
@@ -141,7 +144,7 @@ class HeldBackSpecTest {
         cluster.spec = Specs.with(atNight(3, "i:1"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
         cluster.cutOff.add(1);
         cluster.reconcile();
-        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size).containsExactly("2Gi", "1Gi", "1Gi");
+        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size()).containsExactly("2Gi", "1Gi", "1Gi");
     }
 
     @Test

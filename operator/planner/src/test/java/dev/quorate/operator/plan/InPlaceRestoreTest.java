@@ -32,7 +32,7 @@ class InPlaceRestoreTest {
     void oldMembersServeUntilTheBackupIsVerifiedAndKeepTheirPvcs() {
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Delete));
         cluster.reconcile();
-        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned);
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned());
         Map<String, ?> before = Map.copyOf(cluster.objects);
 
         request("a.qbk");
@@ -43,7 +43,7 @@ class InPlaceRestoreTest {
         assertThat(cluster.serving()).containsExactly(4, 5, 6);
         assertThat(List.of(1, 2, 3))
                 .map(id -> cluster.pvc("data-zk-" + id))
-                .allMatch(pvc -> pvc.removed && !pvc.owned && !pvc.toDelete);
+                .allMatch(pvc -> pvc.removed() && !pvc.owned() && !pvc.toDelete());
         assertThat(Diagnosis.of(cluster.observe())).isEmpty();
         assertThat(Diagnosis.advice(cluster.observe())).isEmpty();
         assertThat(List.of("Secret/zk-credentials", "Secret/zk-binding", "Service/zk-client"))
@@ -79,8 +79,7 @@ class InPlaceRestoreTest {
     void newPvcMayWaitForItsVolume() {
         request("a.qbk");
         ModelPvc staged = cluster.pvc("data-zk-4");
-        staged.pendingRequest = "1Gi";
-        staged.capacity = null;
+        staged.unbind();
         cluster.reconcile();
 
         assertThat(cluster.pvc("data-zk-4")).isSameAs(staged);

@@ -9,6 +9,7 @@ import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.config.MemberLine;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.Problem;
@@ -40,11 +41,12 @@ class LifeCycleRulesTest {
         cluster.reconcile();
         assertThat(cluster.isBootstrapped()).isFalse();
         assertThat(stuckBootstrapMessage()).contains("capacity for zk-4, zk-5").doesNotContain("delete");
-        Objects.requireNonNull(cluster.pvcs.get(5)).capacity = null;
+        Objects.requireNonNull(cluster.pvcs.get(5)).unbind();
         assertThat(stuckBootstrapMessage())
                 .contains(
                         "or start over, since nothing is stored yet:",
                         "delete pvc --ignore-not-found data-zk-1 data-zk-2 data-zk-3 data-zk-4 data-zk-5,");
+        cluster.pvc("data-zk-5").bind();
         cluster.rejected.clear();
         cluster.nowMs += 60_000; // the longest backoff
         cluster.reconcile();
@@ -134,7 +136,7 @@ class LifeCycleRulesTest {
     private void moveTo(int id, String node) {
         ModelPvc pvc = Objects.requireNonNull(cluster.pvcs.get(id));
         pvc.home = node;
-        pvc.node = node;
+        pvc.annotate(Labels.NODE, node);
         pvc.processNode = node;
         Objects.requireNonNull(cluster.pods.get(id)).node = node;
     }
@@ -447,7 +449,7 @@ class LifeCycleRulesTest {
         assertThat(cluster.reconcile())
                 .as("PVCs with an unknown StorageClass")
                 .noneMatch(step -> step instanceof Step.AddLearners);
-        cluster.pvcs.values().forEach(pvc -> pvc.className = "old");
+        cluster.pvcs.values().forEach(pvc -> pvc.setClassName("old"));
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain));
         List<Step> steps = cluster.reconcile();
         assertThat(steps.stream().filter(step -> step instanceof ChangeMembers).toList())
@@ -463,7 +465,7 @@ class LifeCycleRulesTest {
                         .filter(step -> step instanceof Step.ExpandPvc)
                         .toList())
                 .hasSize(3);
-        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.size.equals("2Gi"));
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.size().equals("2Gi"));
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain));
         cluster.reconcile();
         assertThat(Diagnosis.advice(cluster.observe()))

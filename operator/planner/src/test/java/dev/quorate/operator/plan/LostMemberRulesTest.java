@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import dev.quorate.operator.desired.meta.Defaults;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -169,7 +171,7 @@ class LostMemberRulesTest {
 
     @Test
     void credentialsOfMembersWithoutAReportAreNotRegenerated() {
-        cluster = ClusterModel.ofOldRelease(3);
+        cluster = ClusterModel.ofOldRelease(3, Defaults.NONE);
         cluster.objects.remove("Secret/zk-credentials");
         assertThat(cluster.reconcile()).noneMatch(step -> step instanceof Step.CreateCredentials);
         assertThat(waitsFor()).isEqualTo(Reason.CredentialsIncomplete);
@@ -190,7 +192,7 @@ class LostMemberRulesTest {
     void nodesAreRecordedWhileCredentialsAreMissing() {
         cluster.reconcile();
         cluster.objects.remove("Secret/zk-credentials");
-        cluster.pvc("data-zk-1").node = null;
+        cluster.pvc("data-zk-1").annotate(Labels.NODE, null);
         assertThat(Planner.plan(cluster.observe()).step()).isInstanceOf(Step.RecordNodes.class);
     }
 

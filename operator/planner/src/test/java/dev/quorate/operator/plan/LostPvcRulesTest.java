@@ -158,8 +158,7 @@ class LostPvcRulesTest {
     }
 
     private void restore(int id, ModelPvc lost) {
-        var restored = new ModelPvc(cluster.uid(), lost.identity, false);
-        restored.bootstrapMark = lost.bootstrapMark;
+        var restored = new ModelPvc(cluster.uid(), lost.object(), cluster.now());
         restored.diskOf = lost.diskOf;
         cluster.pvcs.put(id, restored);
     }

@@ -28,19 +28,19 @@ class MemoryRequestTest {
     void newEnsembleRequestsItsLimitAlsoInLaterMembers() {
         scaleToFive();
 
-        assertThat(cluster.pvcs.values()).hasSize(5).allMatch(pvc -> pvc.fullMemoryRequest);
+        assertThat(cluster.pvcs.values()).hasSize(5).allMatch(pvc -> pvc.fullMemoryRequest());
         assertThat(request(cluster.observe())).isEqualTo("1Gi");
         assertThat(request(recreated())).isEqualTo("1Gi");
     }
 
     @Test
     void olderEnsembleKeepsItsRequestAlsoInLaterMembers() {
-        cluster.pvcs.values().forEach(pvc -> pvc.fullMemoryRequest = false);
+        cluster.pvcs.values().forEach(pvc -> pvc.annotate(Labels.FULL_MEMORY_REQUEST, null));
         assertThat(Planner.plan(cluster.observe()).step()).isInstanceOf(Step.Done.class);
 
         scaleToFive();
 
-        assertThat(cluster.pvcs.values()).hasSize(5).noneMatch(pvc -> pvc.fullMemoryRequest);
+        assertThat(cluster.pvcs.values()).hasSize(5).noneMatch(pvc -> pvc.fullMemoryRequest());
         assertThat(request(cluster.observe())).isEqualTo("256Mi");
         assertThat(request(recreated())).isEqualTo("256Mi");
     }

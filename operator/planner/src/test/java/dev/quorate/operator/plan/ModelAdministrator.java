@@ -56,7 +56,7 @@ final class ModelAdministrator {
             if (disown.group(1).equals("pod")) {
                 ClusterModel.setOwners(Objects.requireNonNull(cluster.pods.get(id(disown))).pod);
             } else {
-                Objects.requireNonNull(cluster.pvcs.get(id(disown))).foreign = false;
+                Objects.requireNonNull(cluster.pvcs.get(id(disown))).setOwners();
             }
         } else if (lost.find()) {
             cluster.spec = Specs.withLostMembers(
@@ -83,6 +83,6 @@ final class ModelAdministrator {
     private boolean hasData() {
         return cluster.pvcs.entrySet().stream()
                 .anyMatch(pvc -> pvc.getValue().diskOf != null
-                        && (!pvc.getValue().terminating || cluster.pods.containsKey(pvc.getKey())));
+                        && (!pvc.getValue().terminating() || cluster.pods.containsKey(pvc.getKey())));
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,10 +66,8 @@ final class ModelBalance {
                 .map(node -> cluster.zones.get(node));
     }
 
-    /** Applies the live checks of the actuator and of the leader. */
-    void moveLeader(Step.MoveLeader step) {
-        int successor = step.successor().id();
-        if (step.epoch() == epoch() && isFit(successor) && cluster.voters.contains(successor)) {
+    void moveLeader(int successor) {
+        if (isFit(successor) && cluster.voters.contains(successor)) {
             epochLeader = 0;
             cluster.leader = refusing.contains(successor) ? cluster.leader : successor;
         }
@@ -80,17 +77,16 @@ final class ModelBalance {
         return connections.getOrDefault(id, 0);
     }
 
-    /** Each member closes up to a tenth of its connections, and the clients spread over the other members. */
-    void rebalance(Step.RebalanceClients step) {
-        for (Step.Contact member : step.members()) {
-            List<Integer> others =
-                    cluster.serving().stream().filter(id -> id != member.id()).toList();
-            int own = connections(member.id());
-            long closed = Math.min(own - step.targetConnections(), Math.ceilDiv(own, 10));
-            for (int i = 0; i < closed && !clientsInsist && !others.isEmpty(); i++) {
-                connections.merge(member.id(), -1, Integer::sum);
-                connections.merge(others.get((own + i) % others.size()), 1, Integer::sum);
-            }
+    /** The member closes up to a tenth of its connections, and the clients spread over the other members. */
+    int rebalance(int member, long targetConnections) {
+        List<Integer> others =
+                cluster.serving().stream().filter(id -> id != member).toList();
+        int own = connections(member);
+        int closed = Math.clamp(own - targetConnections, 0, Math.ceilDiv(own, 10));
+        for (int i = 0; i < closed && !clientsInsist && !others.isEmpty(); i++) {
+            connections.merge(member, -1, Integer::sum);
+            connections.merge(others.get((own + i) % others.size()), 1, Integer::sum);
         }
+        return closed;
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.config.PodInputs;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.pod.AntiAffinity;
 import dev.quorate.operator.plan.state.Explanation;
@@ -15,14 +16,17 @@ import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Refusals;
 import dev.quorate.operator.plan.state.TestReport;
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,6 +37,13 @@ final class ModelObserver {
     private static final int BUILD_TOO_OLD = 13;
     private static final String REPELLED = "cannot be scheduled: 3 node(s) didn't match pod anti-affinity rules";
 
+    private static final Namespace NAMESPACE = new NamespaceBuilder()
+            .withNewMetadata()
+            .withName("ns")
+            .withUid("namespace")
+            .endMetadata()
+            .build();
+
     /** Since when a member has been serving on one Pod, or not serving if {@code podUid} is null. */
     private record ServingPeriod(@Nullable String podUid, long sinceMs) {}
 
@@ -40,15 +51,18 @@ final class ModelObserver {
     private final Map<Integer, ServingPeriod> periods = new TreeMap<>();
     private final SortedMap<Integer, Long> cutOffSinceMs = new TreeMap<>();
 
+    /** Those with which the present ensemble was created. */
+    private Defaults chosenDefaults = Defaults.NONE;
+
     ModelObserver(ClusterModel cluster) {
         this.cluster = cluster;
     }
 
     ObservedState take() {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
-        cluster.pvcs.forEach((id, pvc) -> pvcs.put(id, pvc(id, ClusterModel.NAMES.pvc(id), pvc)));
+        cluster.pvcs.forEach((id, pvc) -> pvcs.put(id, pvc(id, pvc)));
         var logPvcs = new TreeMap<Integer, ObservedPvc>();
-        cluster.logPvcs.forEach((id, pvc) -> logPvcs.put(id, pvc(id, ClusterModel.NAMES.logPvc(id), pvc)));
+        cluster.logPvcs.forEach((id, pvc) -> logPvcs.put(id, pvc(id, pvc)));
         var pods = new TreeMap<Integer, ObservedPod>();
         var reports = new TreeMap<Integer, MemberReport>();
         cluster.pods.forEach((id, member) -> {
@@ -57,51 +71,65 @@ final class ModelObserver {
                 reports.put(id, report(id, member));
             }
         });
+        var objects = new ArrayList<>(cluster.objects.values());
+        cluster.allPvcs().map(ModelPvc::object).forEach(objects::add);
+        objects.add(NAMESPACE);
+        Map<String, String> annotations = cluster.ensemble().getMetadata().getAnnotations();
+        Defaults defaults = defaults(annotations);
         var observed = new ObservedState(
                 cluster.nowMs,
-                new ObservedState.Resource(ClusterModel.NAMES, cluster.owner, cluster.spec, cluster.bootstrapped, null),
+                new ObservedState.Resource(
+                        ClusterModel.NAMES,
+                        cluster.owner,
+                        defaults.applyTo(cluster.spec),
+                        cluster.bootstrapped,
+                        annotations.get(Labels.FOUND_AGAIN),
+                        null,
+                        List.of(),
+                        false,
+                        defaults),
                 pvcs,
                 pods,
                 reports,
-                List.copyOf(cluster.objects.values()),
+                objects,
                 ObservedState.PlanningInputs.NONE);
         return observed.with(new ObservedState.PlanningInputs(
-                Instant.EPOCH.plusMillis(cluster.nowMs),
+                cluster.now(),
                 cluster.replace,
                 new ObservedState.Timers(steadyMs(observed), cutOffMs(observed), cluster.balance.epochMs()),
                 new ObservedState.MemberNodes(zones(), nodeTroubles(), Set.copyOf(cluster.cordoned)),
-                cluster.annotations,
+                annotations,
                 "operators",
                 logPvcs,
                 Refusals.NONE));
     }
 
-    private boolean isUnreadable(int id) {
+    private Defaults defaults(Map<String, String> annotations) {
+        Optional<Defaults> stored = Defaults.stored(
+                annotations,
+                cluster.pvcs.values().stream().map(ModelPvc::object).toList());
+        if (stored.isEmpty()) {
+            chosenDefaults = cluster.newDefaults;
+        }
+        ClusterModel.check(
+                stored.orElse(chosenDefaults) == chosenDefaults,
+                "The defaults have changed from " + chosenDefaults + " to " + stored);
+        return chosenDefaults;
+    }
+
+    void forgetTimers() {
+        periods.clear();
+        cutOffSinceMs.clear();
+    }
+
+    boolean isUnreadable(int id) {
         return cluster.runsOldRelease(id) && !cluster.operatorIsOld;
     }
 
-    private ObservedPvc pvc(int id, String name, ModelPvc pvc) {
-        Set<ObservedPvc.Flag> flags = Flags.where(ObservedPvc.Flag.class, flag -> switch (flag) {
-            case REMOVED -> pvc.removed;
-            case TO_DELETE -> pvc.toDelete;
-            case STAGED -> pvc.staged;
-            case TERMINATING -> pvc.terminating;
-            case SEPARATE_LOG -> pvc.separateLog;
-            case FULL_MEMORY_REQUEST -> pvc.fullMemoryRequest;
-        });
-        PodInputs inputs = PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
-                .orElse(null);
-        return new ObservedPvc(
-                id,
-                name,
-                pvc.uid,
-                flags,
-                new ObservedPvc.Ownership(
-                        pvc.foreign ? PvcOwner.ANOTHER : pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE,
-                        Integer.toString(pvc.version)),
-                new ObservedPvc.Recorded(pvc.identity, pvc.bootstrapMark, inputs, pvc.restore, pvc.restoredFrom),
-                new ObservedPvc.Volume(pvc.size, pvc.capacity, pvc.className, pvc.stalledExpansion, pvc.pendingRequest),
-                new ObservedPvc.Host(pvc.node, cluster.nodeState(pvc.node)));
+    private ObservedPvc pvc(int id, ModelPvc pvc) {
+        ObservedPvc observed = pvc.observe(id, cluster.owner);
+        return observed.with(new ObservedPvc.Host(
+                observed.host().node(), cluster.nodeState(observed.host().node())));
     }
 
     private SortedMap<Integer, String> zones() {
@@ -162,7 +190,7 @@ final class ModelObserver {
                 null,
                 null,
                 isUnreadable(id) ? "0.6.0" : null);
-        var labels = new ObservedPod.MemberLabels(member.voterLabel, null);
+        var labels = new ObservedPod.MemberLabels(member.voterLabel(), null);
         return new ObservedPod(id, ClusterModel.NAMES.pod(id), member.uid, member.node, flags, origin, status, labels);
     }
 
@@ -215,7 +243,7 @@ final class ModelObserver {
         return cutOffMs;
     }
 
-    private MemberReport report(int id, ClusterModel.Member member) {
+    MemberReport report(int id, ClusterModel.Member member) {
         ModelPvc pvc = Objects.requireNonNull(cluster.pvcs.get(id));
         boolean inSync = cluster.inSync(id);
         Role role = !inSync
@@ -254,10 +282,10 @@ final class ModelObserver {
                 new MemberReport.Release(cluster.newer.contains(id) ? "v2" : "v1", "0.9.0", level),
                 new MemberReport.Election(role, inSync ? cluster.leader : 0, exclusion, 0),
                 new MemberReport.Data(
-                        pvc.identity.clusterId(), cluster.balance.epoch(), pvc.logged, null, cluster.treePercent),
+                        pvc.identity().clusterId(), cluster.balance.epoch(), pvc.logged, null, cluster.treePercent),
                 committed,
                 new MemberReport.Loaded(member.settings, cluster.tls.report(member), cluster.keys.keyIds(id, member)),
                 cluster.balance.connections(id),
-                TestReport.vitals(pvc.identity.clusterId(), flags, exclusion));
+                TestReport.vitals(pvc.identity().clusterId(), flags, exclusion));
     }
 }

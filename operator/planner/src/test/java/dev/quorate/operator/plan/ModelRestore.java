@@ -7,14 +7,13 @@ import dev.quorate.crds.BackupStorage;
 import dev.quorate.crds.PvcStorage;
 import dev.quorate.crds.RestoreSpec;
 import dev.quorate.operator.desired.backup.RestoreRequest;
-import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.desired.meta.Labels;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link ClusterModel} that restores a backup in place: the request, the Job and the switch. */
@@ -26,9 +25,6 @@ final class ModelRestore {
 
     /** The file of each finished switch. */
     final List<String> restored = new ArrayList<>();
-
-    /** After how many of its writes the operator is killed in a switch. */
-    int writesUntilKill = Integer.MAX_VALUE;
 
     private final ClusterModel cluster;
     private final Map<String, Long> firstEpochByCluster = new HashMap<>();
@@ -52,87 +48,72 @@ final class ModelRestore {
         long epoch = RestoreRequest.recordedEpoch(cluster.annotations);
         RestoreRequest.of(cluster.spec, cluster.owner, cluster.bootstrapped, epoch)
                 .ifPresent(request -> cluster.pvcs.values().stream()
-                        .filter(pvc ->
-                                pvc.restore != null && pvc.identity.clusterId().equals(request.clusterId()))
+                        .filter(pvc -> pvc.restore() != null
+                                && pvc.identity().clusterId().equals(request.clusterId()))
                         .forEach(pvc -> {
-                            pvc.restore = failure;
-                            pvc.version++;
+                            pvc.annotate(Labels.RESTORE, failure);
                             if (failure == null) {
-                                pvc.restoredFrom = request.backup().file();
+                                pvc.annotate(
+                                        Labels.RESTORED_FROM, request.backup().file());
                                 pvc.diskOf = request.clusterId();
                                 firstEpochByCluster.put(request.clusterId(), epoch + SKIPPED_EPOCHS);
                             }
                         }));
     }
 
-    boolean hasVerifiedBackup() {
+    boolean mayStopMembers() {
         return !firstEpochByCluster.isEmpty();
     }
 
     Optional<ModelPvc> committed() {
         return cluster.pvcs.values().stream()
-                .filter(pvc -> pvc.staged && pvc.bootstrapMark != null)
+                .filter(pvc -> pvc.staged() && pvc.bootstrapMark() != null)
                 .findFirst();
     }
 
-    void discard(Step.DeleteObject step) {
-        ModelPvc pvc = cluster.findPvc(step.name());
-        if (pvc != null
-                && pvc.uid.equals(step.uid())
-                && pvc.staged
-                && cluster.pvcs.values().stream()
-                        .filter(other -> other.identity.equals(pvc.identity))
-                        .noneMatch(other -> pvc.identity.clusterId().equals(other.bootstrapMark))) {
-            Stream.of(cluster.pvcs, cluster.logPvcs).forEach(all -> all.values().remove(pvc));
+    /** Checks a write of a PVC's annotations against the order of the switch, and follows the switch. */
+    void beforeChange(ModelPvc pvc, Map<String, String> next) {
+        int id = Integer.parseInt(pvc.object().getMetadata().getLabels().get(Labels.MEMBER_ID));
+        if (pvc.staged() && pvc.bootstrapMark() == null && next.containsKey(Labels.FOUNDED)) {
+            check(pvc.identity().clusterId().equals(pvc.diskOf), "The switch begins without a verified backup");
+        } else if (pvc.staged() && !next.containsKey(Labels.REMOVED)) {
+            check(
+                    pvc.identity().clusterId().equals(cluster.bootstrapped),
+                    "A restored PVC is released while its request is in force");
+            if (cluster.pvcs.containsValue(pvc)) {
+                activate(id, pvc);
+            }
+        } else if (!pvc.removed() && next.containsKey(Labels.REMOVED)) {
+            check(
+                    !cluster.isMember(id) || committed().isPresent(),
+                    "A member's PVC is marked as removed before a switch is committed");
+            committed().ifPresent(target -> kept.add(pvc));
         }
     }
 
-    void switchCluster(Step.SwitchCluster step) {
-        ModelPvc target = cluster.findPvc(step.pvc());
-        if (target == null || !Integer.toString(target.version).equals(step.resourceVersion())) {
-            return;
-        }
-        check(step.clusterId().equals(target.diskOf), "The switch begins without a verified backup");
-        var writes = new ArrayList<Runnable>();
-        writes.add(() -> {
-            target.bootstrapMark = step.clusterId();
-            target.version++;
-        });
-        step.oldPvcs().forEach(name -> writes.add(() -> keep(name)));
-        writes.add(() -> cluster.bootstrapped = step.clusterId());
-        Optional.ofNullable(step.logPvc()).ifPresent(name -> writes.add(() -> release(cluster.pvc(name))));
-        writes.add(() -> activate(target));
-        writes.stream().limit(writesUntilKill).forEach(Runnable::run);
+    void beforeEnsembleMark(@Nullable String clusterId) {
+        check(
+                committed().isEmpty()
+                        || !committed().get().identity().clusterId().equals(clusterId)
+                        || cluster.pvcs.values().stream().allMatch(ModelPvc::removed),
+                "The Ensemble names the restored cluster while old PVCs are in use");
     }
 
-    private void keep(String name) {
-        ModelPvc pvc = cluster.findPvc(name);
-        if (pvc != null) {
-            pvc.removed = true;
-            pvc.toDelete = false;
-            pvc.owned = false;
-            pvc.version++;
-            kept.add(pvc);
-        }
-    }
-
-    private static void release(ModelPvc pvc) {
-        pvc.removed = false;
-        pvc.staged = false;
-        pvc.version++;
-    }
-
-    private void activate(ModelPvc target) {
+    private void activate(int id, ModelPvc target) {
         check(
                 kept.stream().allMatch(pvc -> pvc.processNode == null)
                         && cluster.pods.keySet().stream().noneMatch(cluster::runs),
                 "The restored member may start while an old one runs");
-        check(cluster.pvcs.values().stream().allMatch(pvc -> pvc.removed), "An old PVC is left to start on");
-        long firstEpoch = Objects.requireNonNull(firstEpochByCluster.get(target.identity.clusterId()));
+        check(cluster.pvcs.values().stream().allMatch(ModelPvc::removed), "An old PVC is left to start on");
+        check(
+                !target.separateLog()
+                        || !cluster.pvc(ClusterModel.NAMES.logPvc(id)).removed(),
+                "The restored member may start before its log PVC is released");
+        long firstEpoch =
+                Objects.requireNonNull(firstEpochByCluster.get(target.identity().clusterId()));
         check(firstEpoch > cluster.balance.epoch(), "The restored cluster repeats zxids");
-        release(target);
-        restored.add(Objects.requireNonNull(target.restoredFrom));
-        cluster.continueAs(target.identity);
+        restored.add(Objects.requireNonNull(target.annotation(Labels.RESTORED_FROM)));
+        cluster.continueAs(target.identity());
         cluster.balance.skipTo(firstEpoch);
     }
 }

@@ -37,21 +37,13 @@ final class ModelTls {
         this.cluster = cluster;
     }
 
-    /** Writes a Secret with the API server's check of the resource version. */
-    void write(Secret secret) {
-        Secret before = secret(secret.getMetadata().getName());
-        if (Objects.equals(
-                secret.getMetadata().getResourceVersion(),
-                before == null ? null : before.getMetadata().getResourceVersion())) {
-            put(secret);
-        }
-    }
-
     void put(Secret secret) {
         cluster.objects.put(
                 "Secret/" + secret.getMetadata().getName(),
                 new SecretBuilder(secret)
                         .editMetadata()
+                        .withUid(Objects.requireNonNullElseGet(
+                                secret.getMetadata().getUid(), cluster::uid))
                         .withResourceVersion(cluster.uid())
                         .endMetadata()
                         .build());

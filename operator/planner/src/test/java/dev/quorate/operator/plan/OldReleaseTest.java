@@ -3,6 +3,7 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.HealSpec;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OldReleaseTest {
     private static final long HOUR_MS = 3_600_000;
 
-    private ClusterModel cluster = ClusterModel.ofOldRelease(3);
+    private ClusterModel cluster = ClusterModel.ofOldRelease(3, Defaults.NONE);
 
     @Test
     void oldMembersAreReportedAndNotRestartedForANewImage() {
@@ -86,7 +87,7 @@ class OldReleaseTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5})
     void wakingStartsAllMembersOnTheNewImage(int replicas) {
-        cluster = ClusterModel.ofOldRelease(replicas);
+        cluster = ClusterModel.ofOldRelease(replicas, Defaults.NONE);
         List<Step> steps = wakeWith(ClusterModel.LATEST);
 
         assertThat(startedImages(steps)).hasSize(replicas).containsOnly(ClusterModel.LATEST);

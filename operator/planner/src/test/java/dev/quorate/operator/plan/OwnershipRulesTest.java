@@ -3,6 +3,7 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -100,15 +101,15 @@ class OwnershipRulesTest {
     void retainReleasesEveryPvcWhateverElseIsWrong() {
         cluster.spec = Specs.spec(3, 7, "i:1", ClaimPolicy.Delete, false);
         cluster.reconcile();
-        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned);
-        cluster.pvc("data-zk-3").removed = true;
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned());
+        cluster.pvc("data-zk-3").annotate(Labels.REMOVED, Labels.KEPT);
         cluster.bootstrapped = "another cluster";
 
         cluster.spec = Specs.spec(3, "i:1");
         cluster.reconcile();
 
         assertThat(problem().reason()).isEqualTo(Reason.ClaimsDisagree);
-        assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.owned);
+        assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.owned());
     }
 
     @ParameterizedTest
@@ -130,7 +131,7 @@ class OwnershipRulesTest {
         switch (object) {
             case "Pod" ->
                 ClusterModel.setOwners(Objects.requireNonNull(cluster.pods.get(2)).pod, ClusterModel.OTHER_OWNER);
-            case "PVC" -> cluster.pvc("data-zk-2").foreign = true;
+            case "PVC" -> cluster.pvc("data-zk-2").setOwners(ClusterModel.OTHER_OWNER);
             default -> ClusterModel.setOwners(object(object), ClusterModel.OTHER_OWNER);
         }
     }

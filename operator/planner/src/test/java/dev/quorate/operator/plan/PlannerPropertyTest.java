@@ -8,10 +8,10 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import dev.quorate.crds.TlsSpec;
 import dev.quorate.operator.desired.config.MemberLine;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
-import dev.quorate.operator.desired.meta.Labels;
-import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MaintenanceWindows;
@@ -80,7 +80,7 @@ class PlannerPropertyTest {
     }
 
     private void playOnePerZone(Random random) {
-        var cluster = new ClusterModel(3, new Owner("zk", "first"));
+        var cluster = ClusterModel.of(3, random);
         cluster.spec = ModelAntiAffinity.onePerZone(cluster.spec);
         converge(cluster);
         Deque<ObservedState> observedStates = new ArrayDeque<>();
@@ -90,7 +90,7 @@ class PlannerPropertyTest {
             int lag = random.nextInt(4) > 0 ? 0 : lag(random, observedStates.size());
             ObservedState observed =
                     observedStates.stream().skip(lag).findFirst().orElseThrow();
-            new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed.owner());
+            new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed, random);
         }
         cluster.nodesReturn();
 
@@ -106,7 +106,8 @@ class PlannerPropertyTest {
     private static void injectReplacementFault(ClusterModel cluster, Random random) {
         int id = List.copyOf(cluster.voters).get(random.nextInt(3));
         boolean intact = cluster.voters.stream()
-                .allMatch(voter -> cluster.pvcs.containsKey(voter) && !cluster.pvcs.get(voter).terminating);
+                .allMatch(voter -> cluster.pvcs.containsKey(voter)
+                        && !cluster.pvcs.get(voter).terminating());
         int fault = random.nextInt(30);
         switch (fault) {
             case 0, 1 -> cluster.replace.add(id);
@@ -141,7 +142,7 @@ class PlannerPropertyTest {
 
     /** Other faults are left out, because they would seldom leave a quorum that a step could take away. */
     private void playTerminating(Random random) {
-        var cluster = new ClusterModel(random.nextBoolean() ? 3 : 5, new Owner("zk", "first"));
+        var cluster = ClusterModel.of(random.nextBoolean() ? 3 : 5, random);
         converge(cluster);
         cluster.preStopMs = 3_000;
         ObservedState observed = cluster.observe();
@@ -155,7 +156,7 @@ class PlannerPropertyTest {
                 default -> cluster.settle();
             }
             observed = random.nextInt(4) == 0 ? observed : cluster.observe();
-            new ModelActuator(cluster).perform(plan(observed));
+            new ModelActuator(cluster).perform(plan(observed), observed, random);
         }
         assertThat(converge(cluster)).isInstanceOf(Step.Done.class);
         assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
@@ -168,7 +169,8 @@ class PlannerPropertyTest {
 
     /** One member always keeps its Pod and its node, because the loss of all is itself a stop of all. */
     private void playOldRelease(Random random) {
-        var cluster = ClusterModel.ofOldRelease(random.nextBoolean() ? 3 : 5);
+        var cluster = ClusterModel.ofOldRelease(
+                random.nextBoolean() ? 3 : 5, random.nextBoolean() ? Defaults.ALL : Defaults.NONE);
         Set<Integer> voters = Set.copyOf(cluster.voters);
         cluster.spec = cluster.spec.toBuilder().heal(new HealSpec(HEAL_SECONDS)).build();
         for (int round = 0; round < ROUNDS; round++) {
@@ -225,7 +227,7 @@ class PlannerPropertyTest {
     }
 
     private void playAdvice(Random random, Set<Reason> followed) {
-        var cluster = new ClusterModel(random.nextInt(3) * 2 + 1, new Owner("zk", "first"));
+        var cluster = ClusterModel.of(random.nextInt(3) * 2 + 1, random);
         converge(cluster);
         var administrator = new ModelAdministrator(cluster);
         for (int round = 0; round < ROUNDS; round++) {
@@ -244,12 +246,13 @@ class PlannerPropertyTest {
     private static void injectOwnershipFault(ClusterModel cluster, Random random) {
         int id = random.nextInt(3) + 1;
         int fault = random.nextInt(30);
-        if (fault == 0 && cluster.pvcs.values().stream().anyMatch(pvc -> !pvc.removed && pvc.bootstrapMark != null)) {
+        if (fault == 0
+                && cluster.pvcs.values().stream().anyMatch(pvc -> !pvc.removed() && pvc.bootstrapMark() != null)) {
             cluster.ensembleOrphaned();
         } else if (fault == 1 && cluster.pods.containsKey(id)) {
             ClusterModel.setOwners(Objects.requireNonNull(cluster.pods.get(id)).pod, ClusterModel.OTHER_OWNER);
         } else if (fault == 2 && cluster.pvcs.containsKey(id)) {
-            Objects.requireNonNull(cluster.pvcs.get(id)).foreign = true;
+            Objects.requireNonNull(cluster.pvcs.get(id)).setOwners(ClusterModel.OTHER_OWNER);
         } else if (fault == 3) {
             cluster.credentialsReturn();
             cluster.newer.clear();
@@ -266,7 +269,7 @@ class PlannerPropertyTest {
     }
 
     private void play(Random random, BiConsumer<ClusterModel, Random> otherChange) {
-        var cluster = new ClusterModel(random.nextInt(4) * 2 + 1, new Owner("zk", "first"));
+        var cluster = ClusterModel.of(random.nextInt(4) * 2 + 1, random);
         Deque<ObservedState> observedStates = new ArrayDeque<>();
         for (int round = 0; round < ROUNDS; round++) {
             injectFault(cluster, random);
@@ -278,7 +281,7 @@ class PlannerPropertyTest {
                             .skip(lag(random, observedStates.size()))
                             .findFirst()
                             .orElseThrow();
-            new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed.owner());
+            new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed, random);
         }
         converge(cluster, random);
     }
@@ -329,7 +332,7 @@ class PlannerPropertyTest {
             assertThat(change.add())
                     .map(MemberLine::text)
                     .as("in sync before they vote")
-                    .allMatch(line -> line.contains(":observer") || observed.isInSync(ModelActuator.memberId(line)));
+                    .allMatch(line -> line.contains(":observer") || observed.isInSync(ModelMembers.memberId(line)));
         }
         if (!MaintenanceWindows.isOpen(observed)) {
             assertThat(decision.step())
@@ -370,6 +373,11 @@ class PlannerPropertyTest {
             case 18 ->
                 cluster.spec = Specs.with(cluster.spec, random.nextBoolean() ? Map.of() : Map.of("no", "setting"));
             case 20 -> cluster.unschedulable.add(id);
+            case 22 -> {
+                if (cluster.bootstrapped != null) {
+                    cluster.drawDefaults(random); // an upgrade of the operator, or a change of the namespace's policies
+                }
+            }
             case 21 -> cluster.unschedulable.clear();
             case 19 -> cluster.spec = Specs.withImage(cluster.spec, ClusterModel.UNREADY);
             case 17 -> cluster.spec = Specs.withLostMembers(cluster.spec, List.of(id, random.nextInt(6) + 1));
@@ -468,6 +476,7 @@ class PlannerPropertyTest {
     private Step converge(ClusterModel cluster) {
         Step last = new Step.Done();
         int quiet = 0;
+
         for (int round = 0; quiet < QUIET; round++) {
             assertThat(round).as("the planner does not converge: " + last).isLessThan(MAX_ROUNDS);
             cluster.settle();
@@ -476,6 +485,10 @@ class PlannerPropertyTest {
             quiet = last instanceof Step.Wait || last instanceof Step.Done || isRefused(cluster, last) ? quiet + 1 : 0;
             if (quiet == 1 && (cluster.anyPvcLost() || anyPvcTerminating(cluster))) {
                 cluster.nowMs += Replacements.PVC_GRACE_SECONDS * 1000L;
+            }
+            if (last instanceof Step.Wait wait && wait.until().reason() == Reason.CaOverlap) {
+                quiet = 0;
+                cluster.nowMs += TlsSpec.DEFAULT_CA_OVERLAP_SECONDS * 1000L;
             }
             if (quiet == 1 && cluster.pods.values().stream().anyMatch(member -> member.terminating)) {
                 cluster.nowMs += ExpectedDowntime.STOP_MS;
@@ -501,7 +514,7 @@ class PlannerPropertyTest {
     /** Whether a member that is down has a terminating PVC, so that it cannot be restarted without losing data. */
     private static boolean anyPvcTerminating(ClusterModel cluster) {
         return cluster.pvcs.entrySet().stream()
-                .anyMatch(pvc -> pvc.getValue().terminating && !cluster.runs(pvc.getKey()));
+                .anyMatch(pvc -> pvc.getValue().terminating() && !cluster.runs(pvc.getKey()));
     }
 
     private static boolean anyPodWithoutNode(ClusterModel cluster) {
@@ -509,7 +522,8 @@ class PlannerPropertyTest {
     }
 
     private static boolean isRefused(ClusterModel cluster, Step step) {
-        return step instanceof Step.ExpandPvc grow && ClusterModel.FIXED.equals(cluster.pvc(grow.pvc()).className);
+        return step instanceof Step.ExpandPvc grow
+                && ClusterModel.FIXED.equals(cluster.pvc(grow.pvc()).className());
     }
 
     private static void checkFinalState(ClusterModel cluster, Step last, boolean lost) {
@@ -538,23 +552,7 @@ class PlannerPropertyTest {
                         .isIn(Reason.Paused, Reason.MaintenanceWindow, Reason.ClaimTerminating);
                 boolean waitsForHuman = reason == Reason.Paused || reason == Reason.ClaimTerminating;
                 assertThat(!waitsForHuman || cluster.spec.paused())
-                        .as(wait + " " + cluster.spec + cluster.voters
-                                + cluster.observers
-                                + cluster.pvcs.entrySet().stream()
-                                        .map(e -> e.getKey() + ":" + e.getValue().terminating + e.getValue().removed
-                                                + e.getValue().size + e.getValue().className + e.getValue().diskOf
-                                                + e.getValue().bootstrapMark + e.getValue().identity
-                                                + e.getValue().processNode)
-                                        .toList()
-                                + cluster.bootstrapped + cluster.isBootstrapped()
-                                + cluster.pods.values().stream()
-                                        .map(m -> m.pod.getMetadata()
-                                                        .getAnnotations()
-                                                        .get(Labels.FOUNDED)
-                                                + m.terminal
-                                                + m.node)
-                                        .toList()
-                                + cluster.pods.keySet())
+                        .as("%s with voters %s and %s", wait, cluster.voters, cluster.spec)
                         .isTrue();
                 assertThat(reason != Reason.MaintenanceWindow || cluster.spec.maintenance() != null)
                         .isTrue();

@@ -3,6 +3,7 @@ package dev.quorate.operator.plan;
 import static dev.quorate.operator.plan.state.TestReport.committed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.recovery.QuorumLoss;
 import dev.quorate.operator.plan.state.Explanation;
@@ -81,7 +82,7 @@ class RecoveryRulesTest {
     private static void moveTo(ClusterModel cluster, int id, int node) {
         ModelPvc pvc = Objects.requireNonNull(cluster.pvcs.get(id));
         pvc.home = "node" + node;
-        pvc.node = pvc.home;
+        pvc.annotate(Labels.NODE, pvc.home);
         pvc.processNode = pvc.home;
         Objects.requireNonNull(cluster.pods.get(id)).node = pvc.home;
     }

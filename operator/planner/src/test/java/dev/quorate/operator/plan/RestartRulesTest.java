@@ -93,11 +93,11 @@ class RestartRulesTest {
     void retainPolicyAppliesDespiteInvalidSpec() {
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Delete));
         cluster.reconcile();
-        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned);
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned());
         cluster.spec = Specs.with(
                 Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain)), Map.of("no", "setting"));
         cluster.reconcile();
-        assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.owned);
+        assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.owned());
     }
 
     /** The model fails the test if an ensemble bootstraps twice. */

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.LogVolumeSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.meta.Owner;
-import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.step.Step;
@@ -40,7 +37,7 @@ class RestorePropertyTest {
     }
 
     private void play(Random random) {
-        var cluster = new ClusterModel(random.nextInt(3) + 1, new Owner("zk", "first"));
+        var cluster = ClusterModel.of(random.nextInt(3) + 1, random);
         StorageSpec storage =
                 StorageSpec.of("1Gi", null, random.nextBoolean() ? ClaimPolicy.Delete : ClaimPolicy.Retain);
         cluster.spec = Specs.with(
@@ -77,7 +74,6 @@ class RestorePropertyTest {
                     random);
         }
 
-        cluster.restore.writesUntilKill = Integer.MAX_VALUE;
         cluster.nodesReturn();
         cluster.spec = cluster.spec.toBuilder().paused(false).build();
         cluster.reconcile();
@@ -88,10 +84,10 @@ class RestorePropertyTest {
                 .isIn(cluster.spec.restore() == null ? Set.of(0, 1) : Set.of(1));
         assertThat(Diagnosis.of(cluster.observe())).isEmpty();
         assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
-        assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.staged);
-        assertThat(cluster.logPvcs.values()).noneMatch(pvc -> pvc.staged);
+        assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.staged());
+        assertThat(cluster.logPvcs.values()).noneMatch(pvc -> pvc.staged());
         assertThat(cluster.restore.kept)
-                .allMatch(pvc -> pvc.removed && !pvc.owned && !pvc.toDelete, "is kept")
+                .allMatch(pvc -> pvc.removed() && !pvc.owned() && !pvc.toDelete(), "is kept")
                 .allMatch(pvc -> cluster.pvcs.containsValue(pvc) || cluster.logPvcs.containsValue(pvc), "exists");
     }
 
@@ -112,7 +108,7 @@ class RestorePropertyTest {
                 cluster.spec =
                         cluster.spec.toBuilder().paused(random.nextBoolean()).build();
             case 9 -> {
-                if (Objects.requireNonNull(cluster.pvcs.get(id)).staged
+                if (Objects.requireNonNull(cluster.pvcs.get(id)).staged()
                         && cluster.restore.committed().isEmpty()) {
                     cluster.pvcDeleted(id);
                 }
@@ -133,34 +129,8 @@ class RestorePropertyTest {
     private void perform(ClusterModel cluster, ObservedState view, Random random) {
         Step step = Planner.plan(view, random.nextInt(8) == 0 ? Set.of(RuleName.RESTORE) : Set.of())
                 .step();
-        boolean checked = step instanceof Step.StopMembers
-                || step instanceof Step.SwitchCluster
-                || step instanceof Step.RecordEpoch
-                || step instanceof Step.AddLearners;
-        if (!checked || isCurrent(view, cluster.observe())) {
-            cluster.restore.writesUntilKill = random.nextInt(8) + 1;
-            new ModelActuator(cluster).perform(step);
-            cluster.restore.committed().ifPresent(pvc -> interruptedSwitches.increment());
-        }
-    }
-
-    /** Does what the operator's {@code ViewCheck} does. */
-    private static boolean isCurrent(ObservedState view, ObservedState live) {
-        return view.ensemble().equals(live.ensemble())
-                && view.planningInputs()
-                        .annotations()
-                        .equals(live.planningInputs().annotations())
-                && view.pvcs().values().stream()
-                        .map(ObservedPvc::uid)
-                        .toList()
-                        .containsAll(live.pvcs().values().stream()
-                                .map(ObservedPvc::uid)
-                                .toList())
-                && view.pods().values().stream()
-                        .map(ObservedPod::uid)
-                        .toList()
-                        .containsAll(live.pods().values().stream()
-                                .map(ObservedPod::uid)
-                                .toList());
+        cluster.api.killAfter(random.nextInt(8) + 1);
+        new ModelActuator(cluster).perform(step, view);
+        cluster.restore.committed().ifPresent(pvc -> interruptedSwitches.increment());
     }
 }

@@ -33,19 +33,19 @@ class RestoreRulesTest {
     void oneMemberIsRestoredAndTheOthersJoinIt() {
         run(FROM_BACKUP);
         assertThat(cluster.pvcs).containsOnlyKeys(1);
-        assertThat(first().restore).isEqualTo(Labels.RESTORE_PENDING);
+        assertThat(first().restore()).isEqualTo(Labels.RESTORE_PENDING);
         assertThat(cluster.pods).isEmpty();
 
-        first().restore = null;
+        first().annotate(Labels.RESTORE, null);
         run(FROM_BACKUP);
         assertThat(cluster.voters).containsExactly(1, 2, 3);
-        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.restore == null);
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.restore() == null);
     }
 
     @Test
     void noMemberStartsEmptyAfterAFailedOrWithdrawnRestore() {
         run(FROM_BACKUP);
-        first().restore = "The bucket is unreachable";
+        first().annotate(Labels.RESTORE, "The bucket is unreachable");
         run(FROM_BACKUP);
         assertThat(cluster.pods).isEmpty();
 
@@ -60,7 +60,7 @@ class RestoreRulesTest {
         run(FROM_BACKUP);
 
         assertThat(cluster.serving()).containsExactly(1, 2, 3, 4, 5);
-        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.restore == null);
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.restore() == null);
     }
 
     /** The Job runs once for each marked PVC. */
@@ -69,8 +69,8 @@ class RestoreRulesTest {
         cluster.spec = Specs.with(cluster.spec, cluster.spec.storage().withLog(new LogVolumeSpec("1Gi", null)));
         run(FROM_BACKUP);
 
-        assertThat(first().restore).isNotNull();
-        assertThat(cluster.pvc("log-zk-1").restore).isNull();
+        assertThat(first().restore()).isNotNull();
+        assertThat(cluster.pvc("log-zk-1").restore()).isNull();
     }
 
     @Test
@@ -83,7 +83,7 @@ class RestoreRulesTest {
 
         cluster.bootstrapped = null;
         run(FROM_BACKUP);
-        assertThat(first().restore).isEqualTo(Labels.RESTORE_PENDING);
+        assertThat(first().restore()).isEqualTo(Labels.RESTORE_PENDING);
     }
 
     @Test
@@ -136,7 +136,7 @@ class RestoreRulesTest {
         }
         run(FROM_BACKUP);
 
-        assertThat(first().restore).isEqualTo(Labels.RESTORE_PENDING);
+        assertThat(first().restore()).isEqualTo(Labels.RESTORE_PENDING);
     }
 
     /** A manifest in Git keeps the field. The PVC that the Job filled may be gone by then. */
@@ -144,8 +144,8 @@ class RestoreRulesTest {
     @CsvSource({"a.qbk, 3", "b.qbk, 0", ", 3"})
     void retainedPvcsOfARestoreServeUnlessTheyAreFromAnotherFile(@Nullable String recorded, int serving) {
         run(FROM_BACKUP);
-        first().restore = null;
-        first().restoredFrom = recorded;
+        first().annotate(Labels.RESTORE, null);
+        first().annotate(Labels.RESTORED_FROM, recorded);
         cluster.replace.add(1);
         run(FROM_BACKUP);
         assertThat(cluster.voters).hasSize(3).doesNotContain(1);

@@ -59,7 +59,7 @@ final class SpecOptions {
         for (int id : cluster.members()) {
             assertThat(observed.isCurrent(Objects.requireNonNull(observed.pods().get(id))))
                     .isTrue();
-            assertThat(Objects.requireNonNull(cluster.pvcs.get(id)).separateLog)
+            assertThat(Objects.requireNonNull(cluster.pvcs.get(id)).separateLog())
                     .isEqualTo(cluster.spec.storage().log() != null);
             assertThat(cluster.unadvertised).contains(id);
         }

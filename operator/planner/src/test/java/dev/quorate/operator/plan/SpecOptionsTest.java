@@ -100,10 +100,10 @@ class SpecOptionsTest {
         assertThat(cluster.serving()).containsExactly(4, 5, 6);
         assertThat(cluster.logPvcs)
                 .containsOnlyKeys(4, 5, 6)
-                .allSatisfy((id, log) -> assertThat(log.owned).isTrue());
+                .allSatisfy((id, log) -> assertThat(log.owned()).isTrue());
         apply("storage: {size: 1Gi, claimPolicy: Delete, log: {size: 2Gi}}");
-        assertThat(cluster.logPvcs.values()).allMatch(log -> log.size.equals("2Gi"));
-        assertThat(cluster.pvcs.values()).allMatch(data -> data.size.equals("1Gi"));
+        assertThat(cluster.logPvcs.values()).allMatch(log -> log.size().equals("2Gi"));
+        assertThat(cluster.pvcs.values()).allMatch(data -> data.size().equals("1Gi"));
         apply("storage: {size: 1Gi, claimPolicy: Delete}");
         assertThat(cluster.serving()).containsExactly(7, 8, 9);
         assertThat(cluster.logPvcs).isEmpty();

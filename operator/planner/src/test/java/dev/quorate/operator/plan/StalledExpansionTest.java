@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.meta.Owner;
-import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
-import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Tests volume expansions that the storage provider does not finish. */
@@ -46,13 +44,16 @@ class StalledExpansionTest {
         stallFirstPvc(true);
         cluster.full.add(3);
         operator.rounds();
-        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size).containsExactly("2Gi", "1Gi", "2Gi");
+        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size()).containsExactly("2Gi", "1Gi", "2Gi");
     }
 
     private void stallFirstPvc(boolean failed) {
         operator.rounds();
-        cluster.pvc("data-zk-1").stalledExpansion =
-                new StalledExpansion(failed, "what the provider says", Instant.ofEpochMilli(cluster.nowMs));
+        cluster.pvc("data-zk-1")
+                .stallExpansion(
+                        failed ? "ControllerResizeError" : "FileSystemResizePending",
+                        "what the provider says",
+                        cluster.now());
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("2Gi", null, null));
         operator.rounds();
     }

@@ -51,7 +51,7 @@ class TlsPropertyTest {
             }
             injectFault(cluster, random);
             if (random.nextInt(10) > 0) {
-                actuator.perform(Planner.plan(observed).step());
+                actuator.perform(Planner.plan(observed).step(), observed, random);
             }
             cluster.settle();
             cluster.tls.modes().forEach(modes -> reached.add(modes.peers()));

@@ -7,6 +7,7 @@ import dev.quorate.admin.tls.Certificates;
 import dev.quorate.crds.NetworkPolicySpec;
 import dev.quorate.crds.TlsSpec;
 import dev.quorate.crds.TlsSpec.ClientMode;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.desired.tls.TlsModes;
@@ -231,7 +232,7 @@ class TlsRulesTest {
 
     @Test
     void certificateAndCaOfOldMembersAreRenewedWithoutTheirReports() {
-        var cluster = ClusterModel.ofOldRelease(3);
+        var cluster = ClusterModel.ofOldRelease(3, Defaults.NONE);
         cluster.operatorIsOld = true;
         change(cluster, "{caOverlapSeconds: 0}");
         cluster.operatorIsOld = false;
@@ -262,7 +263,7 @@ class TlsRulesTest {
             var observed = cluster.observe();
             assertThat(Diagnosis.of(observed)).extracting(Problem::reason).doesNotContain(Reason.CaOverlap);
             assertThat(TlsProgress.caSwitch(observed)).isEmpty();
-            new ModelActuator(cluster).perform(Planner.plan(observed).step(), observed.owner());
+            new ModelActuator(cluster).perform(Planner.plan(observed).step(), observed);
         }
 
         assertThat(problem(after(cluster, Duration.ZERO)).reason()).isEqualTo(Reason.CaOverlap);

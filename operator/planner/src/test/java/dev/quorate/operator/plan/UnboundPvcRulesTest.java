@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.SpecYaml;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
@@ -91,15 +92,15 @@ class UnboundPvcRulesTest {
 
         apply("className: fast");
 
-        assertThat(cluster.pvc("data-zk-1").className).isEqualTo("fast");
-        assertThat(cluster.pvc("data-zk-1").restore).isNotNull();
+        assertThat(cluster.pvc("data-zk-1").className()).isEqualTo("fast");
+        assertThat(cluster.pvc("data-zk-1").restore()).isNotNull();
         assertThat(cluster.pods).isEmpty();
     }
 
     @Test
     void pvcOfABootstrappedEnsembleIsNeverCreatedAgain() {
         apply("className: missing");
-        cluster.pvc("data-zk-1").bootstrapMark = "cr";
+        cluster.pvc("data-zk-1").annotate(Labels.FOUNDED, "cr");
         cluster.spec = Specs.with(cluster.spec, StorageSpec.defaults());
 
         assertThat(Planner.plan(cluster.observe()).step()).isNotInstanceOf(Step.DeleteUnboundPvcs.class);

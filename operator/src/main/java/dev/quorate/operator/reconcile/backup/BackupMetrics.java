@@ -5,6 +5,7 @@ import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.status.StatusReason;
 import io.prometheus.client.Collector;
+import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
 import java.time.Instant;

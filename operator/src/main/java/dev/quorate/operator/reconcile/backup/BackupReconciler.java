@@ -9,10 +9,12 @@ import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
-import dev.quorate.operator.act.JobPods;
+import dev.quorate.operator.act.KubernetesApi;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.JobPods;
+import dev.quorate.operator.execute.JobProgress;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.Events;
 import dev.quorate.operator.reconcile.FaultIsolation;
@@ -136,7 +138,8 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                 ? job.getMetadata().getLabels().containsKey(Labels.SCHEDULED)
                 : job.hasOwnerReferenceFor(backup);
         return isOwn
-                ? statuses.of(JobProgress.read(client, job, statuses.now()))
+                ? statuses.of(JobProgress.read(
+                        new KubernetesApi(client, job.getMetadata().getNamespace()), job, statuses.now()))
                 : statuses.pending("Another Job is named " + name + ". Delete it, or give the backup another name");
     }
 
@@ -179,7 +182,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                         members.get(),
                         destination.get(),
                         backup.getSpec().at());
-        var pods = new JobPods(client, job.getMetadata(), job.getSpec());
+        var pods = new JobPods(new KubernetesApi(client, names.namespace()), job.getMetadata(), job.getSpec());
         Optional<String> missing = pods.missingObject();
         if (missing.isPresent()) {
             return statuses.pending(JobProgress.cannotStart(job, missing.get()));

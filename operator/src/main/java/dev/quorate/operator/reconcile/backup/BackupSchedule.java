@@ -11,10 +11,11 @@ import dev.quorate.crds.TlsSpec;
 import dev.quorate.crds.TlsStatus;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
-import dev.quorate.operator.act.JobPods;
+import dev.quorate.operator.act.KubernetesApi;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.execute.JobPods;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -116,7 +117,7 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
         }
         CronJob cronJob = jobs.schedule(owner.reference(), members.get(), backup.get());
         new JobPods(
-                        client,
+                        new KubernetesApi(client, jobs.names().namespace()),
                         cronJob.getMetadata(),
                         cronJob.getSpec().getJobTemplate().getSpec())
                 .adaptToOpenShift(ensemble.getSpec().podTemplate());

@@ -8,7 +8,7 @@ import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.Labels;
-import dev.quorate.operator.reconcile.BackupHealth;
+import dev.quorate.operator.execute.JobProgress;
 import dev.quorate.operator.status.StatusReason;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ record BackupStatuses(EnsembleBackup backup, Instant now) {
         return Stream.ofNullable(backup.getStatus())
                 .flatMap(before -> before.conditions().stream())
                 .map(Condition::message)
-                .filter(message -> progress.pods().isEmpty() && message.startsWith(BackupHealth.CANNOT_START))
+                .filter(message -> progress.pods().isEmpty() && message.startsWith(JobProgress.CANNOT_START))
                 .findFirst()
                 .map(message -> ". " + message)
                 .orElse("");

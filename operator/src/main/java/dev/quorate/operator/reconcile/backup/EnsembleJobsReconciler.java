@@ -7,12 +7,15 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.KubernetesApi;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.ClusterApi;
+import dev.quorate.operator.execute.RestoreJob;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.reconcile.BackupHealth;
 import dev.quorate.operator.reconcile.Caches;
@@ -132,7 +135,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
         reportAge(ensemble, names, context);
         long epoch = RestoreRequest.recordedEpoch(ensemble.getMetadata().getAnnotations());
         var restore = new RestoreJob(
-                client,
+                new KubernetesApi(client, names.namespace()),
                 owner,
                 jobs,
                 access,
@@ -190,7 +193,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                     context.getSecondaryResources(Job.class), context.getSecondaryResources(EnsembleBackup.class));
             return schedule.apply(context.getSecondaryResources(CronJob.class), access);
         } catch (KubernetesClientException e) {
-            if (!Actuator.isRefusal(e) || e.getStatus() == null) {
+            if (!ClusterApi.isRefusal(e) || e.getStatus() == null) {
                 throw e;
             }
             return Optional.of(

@@ -2,12 +2,12 @@ package dev.quorate.operator.reconcile.tenant;
 
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.act.StaleViewException;
 import dev.quorate.operator.act.TenantActuator;
 import dev.quorate.operator.act.TenantCommands;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.desired.tenant.TenantName;
 import dev.quorate.operator.plan.tenant.RestoredCredentials;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.tenant.TenantGrants;
 import dev.quorate.operator.plan.tenant.TenantListing;
 import dev.quorate.operator.plan.tenant.TenantOwners;

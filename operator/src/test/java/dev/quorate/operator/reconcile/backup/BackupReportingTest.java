@@ -7,6 +7,7 @@ import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.JobProgress;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.utils.Serialization;

@@ -14,6 +14,7 @@ import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.access.AccessPolicy;
+import dev.quorate.operator.act.KubernetesApi;
 import dev.quorate.operator.act.StubApiServer;
 import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.backup.BackupJobs;
@@ -21,6 +22,8 @@ import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.JobProgress;
+import dev.quorate.operator.execute.RestoreJob;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
@@ -223,7 +226,7 @@ class JobStartTest {
         var backup = new BackupSource(
                 ensemble.getSpec().backupToRestore().orElseThrow().source(), "requested.qbk");
         PersistentVolumeClaim pvc = pvc("1", ", quorate.dev/restore: pending, quorate.dev/removed: staged", NOW);
-        var job = new RestoreJob(api.client(), OWNER, jobs(ensemble), access, 0x4000001, restored -> {});
+        var job = new RestoreJob(cluster(), OWNER, jobs(ensemble), access, 0x4000001, restored -> {});
 
         job.advance(Optional.empty(), List.of(pvc), NOW);
         job.advance(Optional.of(new RestoreRequest(backup, "another")), List.of(pvc), NOW);
@@ -370,8 +373,12 @@ class JobStartTest {
     private void restore(Ensemble ensemble) {
         PersistentVolumeClaim pvc = pvc("1", ", quorate.dev/restore: earlier", NOW);
         objects.put("data-zk-1", Serialization.asJson(pvc));
-        new RestoreJob(api.client(), OWNER, jobs(ensemble), access, 0, restored -> {})
+        new RestoreJob(cluster(), OWNER, jobs(ensemble), access, 0, restored -> {})
                 .advance(Optional.empty(), List.of(pvc), NOW);
+    }
+
+    private KubernetesApi cluster() {
+        return new KubernetesApi(api.client(), "ns");
     }
 
     private BackupSchedule schedule(Ensemble ensemble) {
@@ -381,7 +388,7 @@ class JobStartTest {
 
     /** Returns the obstacle of a Job that exists and has no Pod. */
     private String obstacle(Ensemble ensemble, Instant now) {
-        return JobProgress.read(api.client(), job(ensemble), now).obstacle().orElse("");
+        return JobProgress.read(cluster(), job(ensemble), now).obstacle().orElse("");
     }
 
     private static Job job(Ensemble ensemble) {

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -44,10 +43,7 @@ public final class Credentials {
     /** Returns the Secret with a generated alternate for the key and for the token. */
     public static Secret withAlternates(Secret secret, Supplier<String> generator) {
         var builder = new SecretBuilder(secret);
-        for (String key : KEYS) {
-            byte[] value = generator.get().getBytes(StandardCharsets.US_ASCII);
-            builder.addToData(alternate(key), Base64.getEncoder().encodeToString(value));
-        }
+        KEYS.forEach(key -> builder.addToData(alternate(key), encode(generator.get())));
         return builder.build();
     }
 
@@ -77,8 +73,13 @@ public final class Credentials {
         return new SecretBuilder()
                 .withMetadata(owner.metadata(names, names.credentials()))
                 .withType("Opaque")
-                .withStringData(new TreeMap<>(Map.of(PEER_KEY, peerKey, ADMIN_TOKEN, adminToken)))
+                .addToData(ADMIN_TOKEN, encode(adminToken))
+                .addToData(PEER_KEY, encode(peerKey))
                 .build();
+    }
+
+    private static String encode(String value) {
+        return Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Whether the Secret contains both the peer key and the admin token. */

@@ -264,6 +264,11 @@ public final class Labels {
         return Optional.ofNullable(object.getMetadata().getAnnotations()).map(all -> all.get(key));
     }
 
+    /** Whether the object has this value in {@link #FOUNDED}. */
+    public static boolean isBootstrappedAs(HasMetadata object, String value) {
+        return annotation(object, FOUNDED).filter(value::equals).isPresent();
+    }
+
     public static boolean isStaged(PersistentVolumeClaim pvc) {
         return annotation(pvc, REMOVED).filter(STAGED::equals).isPresent();
     }

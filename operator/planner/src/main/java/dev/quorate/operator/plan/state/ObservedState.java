@@ -69,16 +69,7 @@ public record ObservedState(
             @Nullable LevelHold levelHold,
             List<String> unreadableNamespaces,
             boolean certificateAssumed,
-            Defaults defaults) {
-        public Resource(
-                ResourceNames names,
-                Owner owner,
-                EnsembleSpec spec,
-                @Nullable String bootstrappedClusterId,
-                @Nullable String rebootstrapToken) {
-            this(names, owner, spec, bootstrappedClusterId, rebootstrapToken, null, List.of(), false, Defaults.NONE);
-        }
-    }
+            Defaults defaults) {}
 
     /**
      * Durations by member id. They cover only what this operator process has observed.

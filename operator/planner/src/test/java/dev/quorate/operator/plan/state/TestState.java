@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
@@ -24,7 +25,7 @@ public final class TestState {
     private PlanningInputs inputs = PlanningInputs.NONE;
 
     public TestState(EnsembleSpec spec) {
-        ensemble = new Resource(NAMES, new Owner("zk", "cr"), spec, null, null);
+        ensemble = new Resource(NAMES, new Owner("zk", "cr"), spec, null, null, null, List.of(), false, Defaults.NONE);
     }
 
     public TestState(ObservedState observed) {
@@ -43,13 +44,23 @@ public final class TestState {
     }
 
     public TestState bootstrapped(@Nullable String clusterId, @Nullable String rebootstrapToken) {
-        ensemble = new Resource(NAMES, ensemble.owner(), ensemble.spec(), clusterId, rebootstrapToken);
+        ensemble = new Resource(
+                NAMES,
+                ensemble.owner(),
+                ensemble.spec(),
+                clusterId,
+                rebootstrapToken,
+                null,
+                List.of(),
+                false,
+                Defaults.NONE);
         return this;
     }
 
     /** Stands for a new Ensemble of the same name. */
     public TestState recreated(String uid) {
-        ensemble = new Resource(NAMES, new Owner("zk", uid), ensemble.spec(), null, null);
+        ensemble = new Resource(
+                NAMES, new Owner("zk", uid), ensemble.spec(), null, null, null, List.of(), false, Defaults.NONE);
         return this;
     }
 

@@ -1,11 +1,8 @@
-package dev.quorate.operator.reconcile.backup;
+package dev.quorate.operator.execute;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.operator.access.AccessCheck;
-import dev.quorate.operator.act.Actuator;
-import dev.quorate.operator.act.JobPods;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.config.InputHash;
@@ -13,18 +10,14 @@ import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.observe.SchedulingFailure;
-import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.Resource;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,34 +30,25 @@ import org.jspecify.annotations.Nullable;
  * @param afterEpoch see {@link BackupJobs#restore}
  * @param onRestored gets a description of the restored backup
  */
-record RestoreJob(
-        KubernetesClient client,
+public record RestoreJob(
+        ClusterApi api,
         Owner owner,
         BackupJobs jobs,
         AccessCheck access,
         long afterEpoch,
         Consumer<String> onRestored) {
     /** Lists the ensemble's PVCs. */
-    List<PersistentVolumeClaim> pvcs() {
-        return client.persistentVolumeClaims()
-                .inNamespace(jobs.names().namespace())
-                .withLabel(Labels.ENSEMBLE, owner.name())
-                .list()
-                .getItems();
+    public List<PersistentVolumeClaim> pvcs() {
+        return api.list(PersistentVolumeClaim.class, Map.of(Labels.ENSEMBLE, owner.name()));
     }
 
     /** Takes the next step. Returns false if no PVC waits for a backup that the spec names. */
-    boolean advance(Optional<RestoreRequest> request, List<PersistentVolumeClaim> pvcs, Instant now) {
+    public boolean advance(Optional<RestoreRequest> request, List<PersistentVolumeClaim> pvcs, Instant now) {
         Optional<PersistentVolumeClaim> marked = pvcs.stream()
                 .filter(pvc -> pvc.getMetadata().getAnnotations().containsKey(Labels.RESTORE)
                         && backupFor(pvc, request).isPresent())
                 .min(Comparator.comparing(PersistentVolumeClaim::isMarkedForDeletion));
-        Job live = client.batch()
-                .v1()
-                .jobs()
-                .inNamespace(jobs.names().namespace())
-                .withName(jobs.names().restoreJob())
-                .get();
+        Job live = api.get(Job.class, jobs.names().restoreJob());
         if (marked.isPresent() && !marked.get().isMarkedForDeletion()) {
             advance(backupFor(marked.get(), request).orElseThrow(), marked.get(), live, now);
         } else if (live != null && owner.controls(live.getMetadata())) {
@@ -98,8 +82,7 @@ record RestoreJob(
         }
         boolean separateLog = pvc.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
         Job wanted = jobs.restore(owner.reference(), identity, separateLog, backup, afterEpoch);
-        String hash = InputHash.ofText(
-                pvc.getMetadata().getUid() + client.getKubernetesSerialization().asJson(wanted.getSpec()));
+        String hash = InputHash.ofText(pvc.getMetadata().getUid() + new ObjectMapper().valueToTree(wanted.getSpec()));
         String name = jobs.names().restoreJob();
         if (live == null) {
             create(pvc, wanted, hash);
@@ -108,12 +91,12 @@ record RestoreJob(
         } else if (!hash.equals(live.getMetadata().getAnnotations().get(Labels.INPUT_HASH))) {
             delete(live);
         } else {
-            follow(pvc, backup, JobProgress.read(client, live, now));
+            follow(pvc, backup, JobProgress.read(api, live, now));
         }
     }
 
     private void create(PersistentVolumeClaim pvc, Job wanted, String hash) {
-        var pods = new JobPods(client, wanted.getMetadata(), wanted.getSpec());
+        var pods = new JobPods(api, wanted.getMetadata(), wanted.getSpec());
         Optional<String> missing = pods.missingObject();
         if (missing.isPresent()) {
             mark(pvc, JobProgress.cannotStart(wanted, missing.get()));
@@ -121,14 +104,13 @@ record RestoreJob(
         }
         pods.adaptToOpenShift(jobs.spec().podTemplate());
         try {
-            client.resource(new JobBuilder(wanted)
-                            .editMetadata()
-                            .addToAnnotations(Labels.INPUT_HASH, hash)
-                            .endMetadata()
-                            .build())
-                    .create();
+            api.create(new JobBuilder(wanted)
+                    .editMetadata()
+                    .addToAnnotations(Labels.INPUT_HASH, hash)
+                    .endMetadata()
+                    .build());
         } catch (KubernetesClientException e) {
-            if (!Actuator.isRefusal(e) || e.getStatus() == null) {
+            if (!ClusterApi.isRefusal(e) || e.getStatus() == null) {
                 throw e;
             }
             mark(pvc, "The API server refused the Job: " + e.getStatus().getMessage());
@@ -141,10 +123,7 @@ record RestoreJob(
         if (progress.hasSucceeded()) {
             annotate(
                     pvc,
-                    JsonNodeFactory.instance
-                            .objectNode()
-                            .putNull(Labels.RESTORE)
-                            .put(Labels.RESTORED_FROM, backup.file()));
+                    new MetadataPatch().annotate(Labels.RESTORE, null).annotate(Labels.RESTORED_FROM, backup.file()));
             onRestored.accept(progress.result(BackupJobs.RESTORE)
                     .map(result -> result.path("backup"))
                     .filter(summary -> summary.isObject())
@@ -172,27 +151,21 @@ record RestoreJob(
 
     private void mark(PersistentVolumeClaim pvc, String state) {
         if (!state.equals(pvc.getMetadata().getAnnotations().get(Labels.RESTORE))) {
-            annotate(pvc, JsonNodeFactory.instance.objectNode().put(Labels.RESTORE, state));
+            annotate(pvc, new MetadataPatch().annotate(Labels.RESTORE, state));
         }
     }
 
     /** The resource version in the patch makes it fail on a PVC that was changed or recreated meanwhile. */
-    private void annotate(PersistentVolumeClaim pvc, ObjectNode annotations) {
-        var patch = JsonNodeFactory.instance.objectNode();
-        patch.putObject("metadata")
-                .put("resourceVersion", pvc.getMetadata().getResourceVersion())
-                .set("annotations", annotations);
-        client.resource(pvc).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+    private void annotate(PersistentVolumeClaim pvc, MetadataPatch patch) {
+        api.patch(
+                PersistentVolumeClaim.class,
+                pvc.getMetadata().getName(),
+                patch.ifVersion(pvc.getMetadata().getResourceVersion()));
     }
 
-    /** In the foreground, so that a new Job of this name cannot run beside the old one's Pod. */
     private void delete(Job job) {
         if (!job.isMarkedForDeletion()) {
-            // The library's interfaces cannot combine the two options, although its implementation can.
-            var foreground = (Resource<?>) client.resource(job).withPropagationPolicy(DeletionPropagation.FOREGROUND);
-            foreground
-                    .lockResourceVersion(job.getMetadata().getResourceVersion())
-                    .delete();
+            api.delete(job);
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.operator.act;
+package dev.quorate.operator.execute;
 
 import dev.quorate.operator.desired.DesiredState;
 import io.fabric8.kubernetes.api.model.Container;

@@ -1,4 +1,4 @@
-package dev.quorate.operator.act;
+package dev.quorate.operator.execute;
 
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.operator.desired.pod.SecurityContexts;
@@ -9,11 +9,10 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,18 +23,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner the metadata of the Job or CronJob
  */
-public record JobPods(KubernetesClient client, ObjectMeta owner, JobSpec job) {
+public record JobPods(ClusterApi api, ObjectMeta owner, JobSpec job) {
     /** Returns the first ServiceAccount, Secret or key of a Secret that the Pod needs and that does not exist. */
     public Optional<String> missingObject() {
         PodSpec pod = job.getTemplate().getSpec();
         String account = pod.getServiceAccountName();
-        if (account != null
-                && !account.isEmpty()
-                && client.serviceAccounts()
-                                .inNamespace(owner.getNamespace())
-                                .withName(account)
-                                .get()
-                        == null) {
+        if (account != null && !account.isEmpty() && api.get(ServiceAccount.class, account) == null) {
             return Optional.of("ServiceAccount " + account + " does not exist");
         }
         Stream<String> mounted = pod.getVolumes().stream()
@@ -52,10 +45,7 @@ public record JobPods(KubernetesClient client, ObjectMeta owner, JobSpec job) {
         if (name == null || name.isEmpty()) {
             return Optional.of("the name of a Secret is empty");
         }
-        Secret secret = client.secrets()
-                .inNamespace(owner.getNamespace())
-                .withName(name)
-                .get();
+        Secret secret = api.get(Secret.class, name);
         if (secret == null) {
             return Optional.of("Secret " + name + " does not exist");
         }
@@ -91,13 +81,12 @@ public record JobPods(KubernetesClient client, ObjectMeta owner, JobSpec job) {
                 .withSpec(job.getTemplate().getSpec())
                 .build();
         try {
-            new ApiCalls(client).noRetries(once -> once.resource(pod).dryRun().create());
+            api.dryRun(pod);
             return Optional.empty();
         } catch (KubernetesClientException e) {
             // An admission webhook that is down causes HTTP 500.
             if (e.getStatus() == null
-                    || !(ApiCalls.isRefusal(e)
-                            || Objects.toString(e.getStatus().getMessage(), "").contains("webhook"))) {
+                    || !(ClusterApi.isRefusal(e) || ClusterApi.message(e).contains("webhook"))) {
                 throw e;
             }
             return Optional.of(e);

@@ -1,12 +1,10 @@
-package dev.quorate.operator.act;
+package dev.quorate.operator.execute;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,15 +19,14 @@ import java.util.stream.Stream;
 public final class ViewCheck implements Runnable {
     private static final String OWN_ANNOTATIONS = "quorate.dev/";
 
-    private final ApiCalls api;
+    private final LiveObjects live;
     private final Ensemble cached;
     private final ObservedState observed;
     private final BooleanSupplier isRolloutCurrent;
 
     /** @param isRolloutCurrent whether the stored EnsembleRollout, if any, still assigns the same image */
-    public ViewCheck(
-            KubernetesClient client, Ensemble cached, ObservedState observed, BooleanSupplier isRolloutCurrent) {
-        this.api = new ApiCalls(client);
+    public ViewCheck(ClusterApi api, Ensemble cached, ObservedState observed, BooleanSupplier isRolloutCurrent) {
+        this.live = new LiveObjects(api, observed.names(), observed.owner());
         this.cached = cached;
         this.observed = observed;
         this.isRolloutCurrent = isRolloutCurrent;
@@ -38,13 +35,13 @@ public final class ViewCheck implements Runnable {
     /** Reads the Ensemble last, so that its read is the closest to the step. */
     @Override
     public void run() {
-        ResourceNames names = observed.names();
-        requireSeen(api.livePvcs(names), observed.pvcs().values().stream().map(ObservedPvc::uid));
-        requireSeen(api.livePods(names), observed.pods().values().stream().map(ObservedPod::uid));
+
+        requireSeen(live.pvcs(), observed.pvcs().values().stream().map(ObservedPvc::uid));
+        requireSeen(live.pods(), observed.pods().values().stream().map(ObservedPod::uid));
         if (!isRolloutCurrent.getAsBoolean()) {
             throw new StaleViewException("The EnsembleRollout has changed");
         }
-        if (!asksForTheSame(api.liveEnsemble(names, observed.owner()))) {
+        if (!asksForTheSame(live.ensemble())) {
             throw new StaleViewException("The Ensemble has changed");
         }
     }

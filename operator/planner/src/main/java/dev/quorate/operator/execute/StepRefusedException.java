@@ -1,4 +1,4 @@
-package dev.quorate.operator.act;
+package dev.quorate.operator.execute;
 
 import dev.quorate.operator.plan.state.Problem;
 
@@ -8,7 +8,7 @@ public final class StepRefusedException extends RuntimeException {
 
     private final transient Problem problem;
 
-    StepRefusedException(Problem.Reason reason, String message) {
+    public StepRefusedException(Problem.Reason reason, String message) {
         super(message);
         this.problem = new Problem(reason, message);
     }

@@ -1,8 +1,9 @@
-package dev.quorate.operator.act;
+package dev.quorate.operator.execute;
 
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.pod.SecurityContexts;
+import dev.quorate.operator.observe.ObservedStateMapper;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -34,11 +35,11 @@ final class OpenShiftFallback {
 
     /** Whether the security context constraints have refused a Pod. */
     static boolean isRefusal(KubernetesClientException e) {
-        return ApiCalls.isRefusal(e) && Objects.toString(e.getMessage(), "").contains(REFUSAL);
+        return ClusterApi.isRefusal(e) && Objects.toString(e.getMessage(), "").contains(REFUSAL);
     }
 
     private static Optional<Pod> withoutDefaults(Pod pod) {
-        return PodInputs.parse(ApiCalls.annotation(pod, Labels.INPUTS))
+        return PodInputs.parse(ObservedStateMapper.annotation(pod, Labels.INPUTS))
                 .map(inputs -> SecurityContexts.withoutDefaultIds(inputs.podTemplate()))
                 .filter(own -> !own.equals(pod.getSpec().getSecurityContext()))
                 .map(own -> new PodBuilder(pod)

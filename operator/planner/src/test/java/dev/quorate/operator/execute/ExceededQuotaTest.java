@@ -1,4 +1,4 @@
-package dev.quorate.operator.act;
+package dev.quorate.operator.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

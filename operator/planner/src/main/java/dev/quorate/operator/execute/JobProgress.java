@@ -1,21 +1,19 @@
-package dev.quorate.operator.reconcile.backup;
+package dev.quorate.operator.execute;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorate.operator.act.JobPods;
-import dev.quorate.operator.reconcile.BackupHealth;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * @param pods the Job's Pods, newest first
  * @param hiddenObstacle why no Pod starts, if the status of no Pod says so
  */
-record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstacle) {
+public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstacle) {
+    /** How the message for a Job begins whose Pod cannot start. */
+    public static final String CANNOT_START = "The Pod of Job ";
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_MESSAGE_CHARS = 600;
     private static final Set<String> NORMAL_WAITS = Set.of("ContainerCreating", "PodInitializing");
@@ -38,23 +39,22 @@ record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstacle) {
     /** Longer than a healthy start takes, with a new volume and the pull of the image. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
-    JobProgress(Job job, List<Pod> pods) {
+    public JobProgress(Job job, List<Pod> pods) {
         this(job, pods, Optional.empty());
     }
 
-    static JobProgress read(KubernetesClient client, Job job, Instant now) {
-        var progress = new JobProgress(job, pods(client, job));
+    public static JobProgress read(ClusterApi api, Job job, Instant now) {
+        var progress = new JobProgress(job, pods(api, job));
         return progress.isFinished() || progress.hasStarted()
                 ? progress
-                : new JobProgress(job, progress.pods, progress.findObstacle(client, now));
+                : new JobProgress(job, progress.pods, progress.findObstacle(api, now));
     }
 
-    private Optional<String> findObstacle(KubernetesClient client, Instant now) {
-        var check = new JobPods(client, job.getMetadata(), job.getSpec());
+    private Optional<String> findObstacle(ClusterApi api, Instant now) {
+        var check = new JobPods(api, job.getMetadata(), job.getSpec());
         // The Job's own Pod may have been created meanwhile, and used up the quota.
         return check.missingObject()
-                .or(() ->
-                        hasPod(pods) ? Optional.empty() : check.refusal().filter(refusal -> !hasPod(pods(client, job))))
+                .or(() -> hasPod(pods) ? Optional.empty() : check.refusal().filter(refusal -> !hasPod(pods(api, job))))
                 .or(() -> overdue(now));
     }
 
@@ -89,30 +89,29 @@ record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstacle) {
         return !"Failed".equals(pod.getStatus().getPhase());
     }
 
-    private static List<Pod> pods(KubernetesClient client, Job job) {
-        return client
-                .pods()
-                .inNamespace(job.getMetadata().getNamespace())
-                .withLabel(
-                        "batch.kubernetes.io/controller-uid", job.getMetadata().getUid())
-                .list()
-                .getItems()
+    private static List<Pod> pods(ClusterApi api, Job job) {
+        return api
+                .list(
+                        Pod.class,
+                        Map.of(
+                                "batch.kubernetes.io/controller-uid",
+                                job.getMetadata().getUid()))
                 .stream()
                 .sorted(Comparator.comparing((Pod pod) -> pod.getMetadata().getCreationTimestamp())
                         .reversed())
                 .toList();
     }
 
-    boolean hasSucceeded() {
+    public boolean hasSucceeded() {
         return condition("Complete").isPresent();
     }
 
-    boolean isFinished() {
+    public boolean isFinished() {
         return hasSucceeded() || condition("Failed").isPresent();
     }
 
     /** Returns the result of the newest successful run of a container. */
-    Optional<JsonNode> result(String container) {
+    public Optional<JsonNode> result(String container) {
         return statuses()
                 .filter(status -> status.getName().equals(container))
                 .flatMap(JobProgress::exit)
@@ -122,7 +121,7 @@ record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstacle) {
     }
 
     /** Returns why a finished Job failed. */
-    String failure() {
+    public String failure() {
         return shorten(statuses()
                 .flatMap(JobProgress::exit)
                 .filter(exit -> exit.getExitCode() != 0)
@@ -133,17 +132,17 @@ record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstacle) {
     }
 
     /** Returns when the Job failed, as Kubernetes recorded it. */
-    Optional<String> failureTime() {
+    public Optional<String> failureTime() {
         return condition("Failed").map(JobCondition::getLastTransitionTime);
     }
 
     /** Returns the message for a Job whose Pod cannot start. */
-    static String cannotStart(Job job, String obstacle) {
-        return BackupHealth.CANNOT_START + job.getMetadata().getName() + " cannot start: " + obstacle;
+    public static String cannotStart(Job job, String obstacle) {
+        return CANNOT_START + job.getMetadata().getName() + " cannot start: " + obstacle;
     }
 
     /** Returns why the newest Pod cannot start, or why there is none. */
-    Optional<String> obstacle() {
+    public Optional<String> obstacle() {
         return pods.stream()
                 .limit(1)
                 .flatMap(pod -> Stream.concat(
