@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,8 @@ class PluginRestoreTest {
 
         var unconfirmed = plugin.run("restore", "zk", "--latest");
         assertThat(unconfirmed.exitCode()).isEqualTo(ExitCode.NOT_CONFIRMED.code());
-        assertThat(unconfirmed.err()).contains("newest.qbk", "3 hours ago", "every write after", "sessions");
+        assertThat(unconfirmed.err())
+                .contains("newest.qbk", "3 hours ago", "every write after", "sessions", "Added: 3 PVCs");
         assertThat(plugin.run("restore", "zk", "--backup=failed", "--yes").exitCode())
                 .isEqualTo(ExitCode.CONFLICT.code());
         assertThat(plugin.run("restore", "zk", "--file=s3://backups/a.qbk", "--yes")
@@ -71,6 +73,7 @@ class PluginRestoreTest {
 
         RestoreSpec latest = request("--latest");
         assertThat(latest.replacesClusterId()).isEqualTo("present");
+        assertThat(Instant.parse(latest.requestedAt())).isBeforeOrEqualTo(Instant.now());
         assertThat(latest.fromBackup().file()).isEqualTo("newest.qbk");
         assertThat(latest.fromBackup().source().encryptionSecretName()).isEqualTo("key");
 
@@ -81,6 +84,25 @@ class PluginRestoreTest {
         var file = request("--file=imported.qbk").fromBackup();
         assertThat(file.file()).isEqualTo("imported.qbk");
         assertThat(file.source()).isEqualTo(latest.fromBackup().source());
+    }
+
+    @Test
+    void statusListsOnlyThePvcsOfReplacedClusters() {
+        Map.of(1, "replaced kept", 2, "replaced kept", 3, "present kept", 4, "next staged")
+                .forEach((id, state) -> cluster.client()
+                        .resource("""
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata:
+          name: data-zk-%d
+          labels: {quorate.dev/ensemble: zk, quorate.dev/removed: %s}
+          annotations: {quorate.dev/cluster-id: %s}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        """.formatted(id, state.split(" ")[1], state.split(" ")[0]))
+                        .inNamespace(cluster.namespace())
+                        .create());
+
+        assertThat(plugin.run("status", "zk").out()).contains(" delete pvc data-zk-1 data-zk-2\n");
     }
 
     private RestoreSpec request(String option) {

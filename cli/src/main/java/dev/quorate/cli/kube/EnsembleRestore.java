@@ -13,9 +13,9 @@ import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.RestoreSpec;
 import dev.quorate.operator.desired.meta.Labels;
-import dev.quorate.operator.desired.meta.ResourceNames;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -51,32 +51,29 @@ public final class EnsembleRestore {
                         ExitCode.CONFLICT,
                         kube.name() + " has no data to replace yet. A new Ensemble takes spec.bootstrap.fromBackup"));
         Optional<EnsembleBackup> record = select(kube);
-        var request = new RestoreSpec(source(ensemble, record), clusterId);
+        BackupSource source = source(ensemble, record);
 
-        terminal.note("Backup: " + request.fromBackup().file()
+        terminal.note("Backup: " + source.file()
                 + record.map(backup -> describe(backup, clusterId))
                         .orElse(", of unknown age, because no EnsembleBackup names it"));
         terminal.note("Lost: every write after that backup, and all sessions with their ephemeral znodes");
         terminal.note("Kept: the present data on its PVCs. The members stop only once the backup is verified");
+        int added =
+                ensemble.getSpec().replicas() * (ensemble.getSpec().storage().log() == null ? 1 : 2);
+        terminal.note("Added: " + Units.count(added, "PVC")
+                + " for the new members. The old ones stay until you delete them");
         confirm.require(
                 terminal,
                 "Replace all data of " + kube.client().getNamespace() + "/" + kube.name() + " with this backup?");
 
+        var request = new RestoreSpec(
+                source, clusterId, Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
         if (kube.setSpecField("restore", request).get("spec", "restore") == null) {
             throw new CliException(
                     ExitCode.CONFLICT, "The cluster's CRD lacks spec.restore: upgrade the CRDs and the operator");
         }
-        if (request.equals(ensemble.getSpec().restore())) {
-            // The spec is unchanged, so only this makes the operator try again.
-            kube.client()
-                    .batch()
-                    .v1()
-                    .jobs()
-                    .withName(new ResourceNames(kube.client().getNamespace(), kube.name()).restoreJob())
-                    .delete();
-        }
         if (ensemble.getSpec().paused()) {
-            terminal.note("The operator waits until spec.paused is false");
+            terminal.note("The operator waits for up to an hour until spec.paused is false");
         }
         return request;
     }

@@ -16,10 +16,13 @@ import dev.quorate.cli.terminal.Units;
 import dev.quorate.crds.AccessStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.HttpURLConnection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,7 +64,8 @@ public final class EnsembleStatusCommand extends KubeCommand {
             List<Problem> findings,
             @Nullable Tolerance tolerance,
             Verdict verdict,
-            @Nullable AccessStatus access) {}
+            @Nullable AccessStatus access,
+            List<String> oldPvcs) {}
 
     @Override
     protected void run() throws InterruptedException {
@@ -76,7 +80,8 @@ public final class EnsembleStatusCommand extends KubeCommand {
             Ensemble ensemble = kube().ensemble();
             EnsembleReport members = askMembers();
             String absence = OperatorLease.absence(kube().client(), ensemble);
-            return () -> print(ensemble, members, absence);
+            List<String> oldPvcs = oldPvcs(ensemble);
+            return () -> print(ensemble, members, absence, oldPvcs);
         });
     }
 
@@ -113,7 +118,36 @@ public final class EnsembleStatusCommand extends KubeCommand {
         return EnsembleReport.ofFailure(failure.getMessage(), Platform.KUBERNETES);
     }
 
-    private void print(Ensemble ensemble, EnsembleReport members, @Nullable String operatorAbsence) {
+    /** Returns the PVCs that hold the data of replaced clusters, or none for a user who may not list PVCs. */
+    private List<String> oldPvcs(Ensemble ensemble) {
+        Optional<String> clusterId = Labels.annotation(ensemble, Labels.FOUNDED);
+        if (clusterId.isEmpty() || clusterId.get().equals(ensemble.getMetadata().getUid())) {
+            return List.of(); // Its first cluster has replaced none.
+        }
+        try {
+            return kube()
+                    .client()
+                    .persistentVolumeClaims()
+                    .withLabel(Labels.ENSEMBLE, kube().name())
+                    .withLabel(Labels.REMOVED, Labels.KEPT)
+                    .list()
+                    .getItems()
+                    .stream()
+                    .filter(pvc -> !pvc.isMarkedForDeletion()
+                            && !Labels.annotation(pvc, Labels.CLUSTER_ID).equals(clusterId))
+                    .map(pvc -> pvc.getMetadata().getName())
+                    .sorted()
+                    .toList();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    private void print(
+            Ensemble ensemble, EnsembleReport members, @Nullable String operatorAbsence, List<String> oldPvcs) {
         boolean ready = isReady(ensemble);
         var result = new Result(
                 ensemble.getMetadata().getNamespace(),
@@ -126,14 +160,15 @@ public final class EnsembleStatusCommand extends KubeCommand {
                 members.findings(),
                 members.tolerance(),
                 Verdict.of(members.members().isEmpty() ? null : members.findings(), ensemble, operatorAbsence),
-                ensemble.getStatus() == null ? null : ensemble.getStatus().access());
+                ensemble.getStatus() == null ? null : ensemble.getStatus().access(),
+                oldPvcs);
         if (output.isJson()) {
             terminal().printJson(result);
         } else {
             if (operatorAbsence != null) {
                 terminal().note(operatorAbsence + ". The conditions below are outdated.");
             }
-            printScreen(ensemble, members, result.nextStep());
+            printScreen(ensemble, members, result);
             terminal().flush();
             terminal()
                     .note("Verdict: " + result.verdict().title()
@@ -148,7 +183,7 @@ public final class EnsembleStatusCommand extends KubeCommand {
         }
     }
 
-    private void printScreen(Ensemble ensemble, EnsembleReport members, String nextStep) {
+    private void printScreen(Ensemble ensemble, EnsembleReport members, Result result) {
         var status = ensemble.getStatus();
         terminal()
                 .println("Ensemble " + ensemble.getMetadata().getNamespace() + "/" + kube().name()
@@ -176,7 +211,14 @@ public final class EnsembleStatusCommand extends KubeCommand {
             }
             terminal().println("");
         }
-        terminal().println("Next step: " + nextStep);
+        if (!result.oldPvcs().isEmpty()) {
+            terminal().println("Old PVCs, with the data from before a restore: " + String.join(", ", result.oldPvcs()));
+            terminal()
+                    .println("Once you no longer need that data: kubectl -n " + result.namespace() + " delete pvc "
+                            + String.join(" ", result.oldPvcs()));
+            terminal().println("");
+        }
+        terminal().println("Next step: " + result.nextStep());
         if (members.healthy() && !members.findings().isEmpty()) {
             terminal().flush();
             terminal().note("The operator does not resolve the warnings above. Each names its own next step.");

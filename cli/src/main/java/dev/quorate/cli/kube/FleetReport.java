@@ -8,6 +8,7 @@ import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.ProblemStatus;
 import dev.quorate.crds.TlsStatus;
 import dev.quorate.crds.ToleranceStatus;
+import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +38,10 @@ record FleetReport(List<Row> ensembles) {
         }
     }
 
-    /** @param reason the code of the worst problem, or else why the Ensemble is not Ready */
+    /**
+     * @param lastBackupTime after a restore, the time of its switch until the new cluster has a backup
+     * @param reason the code of the worst problem, or else why the Ensemble is not Ready
+     */
     record Row(
             String namespace,
             String name,
@@ -82,6 +86,7 @@ record FleetReport(List<Row> ensembles) {
                 status.map(EnsembleStatus::tolerance).orElse(null),
                 status.map(EnsembleStatus::backup)
                         .map(BackupStatus::lastSuccessTime)
+                        .or(() -> Labels.restoredAt(ensemble).map(Instant::toString))
                         .orElse(null),
                 status.map(EnsembleStatus::tls)
                         .filter(FleetReport::usesCertificate)

@@ -69,7 +69,7 @@ record LifecycleScenarios(ModelCluster cluster) {
                 new BackupStorage(null, new PvcStorage("backups", null), null, null), ModelKubelet.BACKUP);
         cluster.change(ensemble -> ensemble.setSpec(ensemble.getSpec().toBuilder()
                 .restore(new RestoreSpec(
-                        backup, Labels.annotation(ensemble, Labels.FOUNDED).orElseThrow()))
+                        backup, Labels.annotation(ensemble, Labels.FOUNDED).orElseThrow(), null))
                 .build()));
         operators.driveUntil("restored", () -> isSettledWithout(old));
 

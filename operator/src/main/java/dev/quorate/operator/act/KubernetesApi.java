@@ -95,11 +95,11 @@ public record KubernetesApi(KubernetesClient client, String namespace) implement
         }
     }
 
-    private <T extends HasMetadata> T patchSpec(T live, Map<String, ?> spec) {
+    private void patchSpec(HasMetadata live, Map<String, ?> spec) {
         var version = Map.of("resourceVersion", live.getMetadata().getResourceVersion());
         String patch =
                 JSON.valueToTree(Map.of("metadata", version, "spec", spec)).toString();
-        return client.resource(live).patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch);
+        client.resource(live).patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch);
     }
 
     @Override
@@ -129,6 +129,11 @@ public record KubernetesApi(KubernetesClient client, String namespace) implement
                 .patch(
                         ApiCalls.merge(Actuator.FIELD_MANAGER),
                         JSON.valueToTree(Map.of("spec", spec)).toString());
+    }
+
+    @Override
+    public void suspend(Job job, boolean suspended) {
+        patchSpec(job, Map.of("suspend", suspended));
     }
 
     @Override

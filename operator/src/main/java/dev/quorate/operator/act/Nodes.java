@@ -156,16 +156,26 @@ public final class Nodes {
      * @param peers the nodes of the other members
      */
     public Optional<NodeTrouble> troubleOfVolume(PersistentVolumeClaim pvc, List<String> peers) {
-        List<NodeSelectorRequirement> ties = ties(pvc);
         String selected = ObservedStateMapper.annotation(pvc, SELECTED_NODE);
-        Optional<String> local = ties.stream()
-                .filter(tie -> isToOneNode(tie, selected))
+        return localNode(pvc)
+                .map(name -> troubleOfLocalNode(name, selected, peers))
+                .orElseGet(() -> Optional.ofNullable(selected).flatMap(this::trouble));
+    }
+
+    /** Like {@link #troubleOfVolume}, but empty unless the volume allows only one node. */
+    public Optional<NodeTrouble> troubleOfLocalVolume(PersistentVolumeClaim pvc, List<String> peers) {
+        return localNode(pvc)
+                .flatMap(name -> troubleOfLocalNode(name, ObservedStateMapper.annotation(pvc, SELECTED_NODE), peers));
+    }
+
+    private Optional<String> localNode(PersistentVolumeClaim pvc) {
+        return ties(pvc).stream()
+                .filter(tie -> isToOneNode(tie, ObservedStateMapper.annotation(pvc, SELECTED_NODE)))
                 .map(tie -> tie.getValues().getFirst())
                 .findFirst();
-        if (local.isEmpty()) {
-            return Optional.ofNullable(selected).flatMap(this::trouble);
-        }
-        String name = local.get();
+    }
+
+    private Optional<NodeTrouble> troubleOfLocalNode(String name, @Nullable String selected, List<String> peers) {
         return trouble(name)
                 .or(() -> isDeleted(name)
                                 && (name.equals(selected) || peers.stream().anyMatch(this::isNamedByHostname))

@@ -118,13 +118,15 @@ public final class BackupHealth {
                 Optional.ofNullable(ensemble.getStatus()).map(EnsembleStatus::backup);
         // A backup of an earlier point in time does not protect the current data.
         Optional<Outcome> success = newest(
-                before.stream().flatMap(old -> outcome(old.lastSuccess(), old.lastSuccessTime(), "")),
-                in(backups, Phase.Completed)
-                        .filter(backup -> backup.getSpec().at() == null)
-                        .flatMap(backup -> outcome(
-                                backup.getMetadata().getName(),
-                                backup.getStatus().takenAt(),
-                                "")));
+                        before.stream().flatMap(old -> outcome(old.lastSuccess(), old.lastSuccessTime(), "")),
+                        in(backups, Phase.Completed)
+                                .filter(backup -> backup.getSpec().at() == null)
+                                .flatMap(backup -> outcome(
+                                        backup.getMetadata().getName(),
+                                        backup.getStatus().takenAt(),
+                                        "")))
+                // Nor does one of the data that a restore has replaced.
+                .filter(newest -> !instant(newest.time()).isBefore(restoredAt(ensemble)));
         Optional<Outcome> failure = newest(
                 before.stream()
                         .flatMap(old -> outcome(old.lastFailure(), old.lastFailureTime(), old.lastFailureMessage())),
@@ -157,7 +159,9 @@ public final class BackupHealth {
                     "No scheduled backups are taken. " + report.refusal().get(),
                     since);
         }
-        Instant lastSuccess = instant(backup == null ? null : backup.lastSuccessTime());
+        Instant lastSuccess = backup == null || backup.lastSuccessTime() == null
+                ? restoredAt(ensemble)
+                : instant(backup.lastSuccessTime());
         Optional<Outcome> scheduled = newest(
                         Stream.empty(),
                         in(report.backups(), Phase.Failed)
@@ -197,6 +201,10 @@ public final class BackupHealth {
     private static String describe(Outcome failure) {
         return "Backup " + failure.name() + " failed at " + failure.time() + ", and none has succeeded since: "
                 + failure.message();
+    }
+
+    private static Instant restoredAt(Ensemble ensemble) {
+        return Labels.restoredAt(ensemble).orElse(Instant.MIN);
     }
 
     private static boolean hasSchedule(Ensemble ensemble) {

@@ -2,7 +2,6 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.operator.desired.meta.ResourceNames;
 import io.prometheus.client.Collector;
-import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
 import io.prometheus.client.CollectorRegistry;
 import java.util.ArrayList;

@@ -17,7 +17,6 @@ import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.tls.TlsProgress;
 import dev.quorate.operator.status.ProblemStatuses;
 import io.prometheus.client.Collector;
-import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Instant;

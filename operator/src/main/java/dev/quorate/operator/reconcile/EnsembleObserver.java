@@ -184,17 +184,24 @@ final class EnsembleObserver {
         return pvcs;
     }
 
-    /** Reads the nodes of members that are not Ready. A cordon matters to those only if they have no node yet. */
+    /** Reads the nodes of restored volumes, and of members that are not Ready. A cordon matters only before scheduling. */
     private SortedMap<Integer, NodeTrouble> nodeTroubles(ObservedState observed) {
         var troubles = new TreeMap<Integer, NodeTrouble>();
+        ResourceNames names = observed.names();
+        List<String> peers = observed.pods().values().stream()
+                .flatMap(peer -> Stream.ofNullable(peer.node()))
+                .toList();
+        for (ObservedPvc pvc : observed.pvcs().values()) {
+            if (pvc.staged()) {
+                caches.find(PersistentVolumeClaim.class, names.namespace(), pvc.name())
+                        .flatMap(live -> nodes.troubleOfLocalVolume(live, peers))
+                        .ifPresent(found -> troubles.put(pvc.id(), found));
+            }
+        }
         for (ObservedPod pod : observed.pods().values()) {
             String node = pod.node();
             Optional<NodeTrouble> trouble = Optional.empty();
             if (node == null && pod.status().trouble() != null) {
-                ResourceNames names = observed.names();
-                List<String> peers = observed.pods().values().stream()
-                        .flatMap(peer -> Stream.ofNullable(peer.node()))
-                        .toList();
                 trouble = caches.find(PersistentVolumeClaim.class, names.namespace(), names.pvc(pod.id()))
                         .flatMap(pvc -> nodes.troubleOfVolume(pvc, peers));
             } else if (node != null && pod.status().unreadyMs() > NODE_CHECK_AFTER_MS) {

@@ -6,6 +6,7 @@ import dev.quorate.operator.cache.PolicyVersions;
 import dev.quorate.operator.desired.config.MemberAuth;
 import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.ClusterApi;
 import dev.quorate.operator.plan.objects.CredentialRotation;
 import dev.quorate.operator.plan.objects.DefaultPolicy;
 import dev.quorate.operator.plan.objects.OptionalObjects;
@@ -13,12 +14,14 @@ import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.storage.RestoreStaging;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Adds the objects of optional features to the observed state: the NetworkPolicies, the cert-manager Certificate, and the
  * Secrets of TLS, authentication and a credential rotation. It reads them by name in every reconciliation of an
  * ensemble whose spec asks for them. They are not watched, because the operator must run without cert-manager and cannot
- * list Secrets. It also adds the Namespace, which it reads once.
+ * list Secrets. It also adds the Namespace, which it reads once, and the ResourceQuotas during a restore.
  *
  * <p>Only the operator writes the objects of the {@link Defaults}. While all Pods are Ready and it takes no step, it reads
  * them again only every five minutes, or when {@link PolicyVersions} shows that the policy has changed. Running members do
@@ -74,7 +77,7 @@ final class OptionalObjectReader {
     ObservedState addTo(ObservedState observed, Ensemble ensemble) {
         expire(observed, ensemble);
         ResourceNames names = observed.names();
-        ObservedState all = withNamespace(withPoliciesAndCertificate(observed));
+        ObservedState all = withQuotas(withNamespace(withPoliciesAndCertificate(observed)));
         for (MemberAuth.Mount mount : MemberAuth.mounts(observed.spec())) {
             all = withSecret(all, mount.secret(), false);
         }
@@ -121,6 +124,25 @@ final class OptionalObjectReader {
                     client.namespaces().withName(observed.names().namespace()).require();
         }
         return adding(observed, List.of(namespace));
+    }
+
+    /** A restore goes ahead if the operator may not list them. */
+    private ObservedState withQuotas(ObservedState observed) {
+        try {
+            return RestoreStaging.openRequest(observed).isEmpty()
+                    ? observed
+                    : adding(
+                            observed,
+                            client.resourceQuotas()
+                                    .inNamespace(observed.names().namespace())
+                                    .list()
+                                    .getItems());
+        } catch (KubernetesClientException e) {
+            if (!ClusterApi.isRefusal(e)) {
+                throw e;
+            }
+            return observed;
+        }
     }
 
     private ObservedState withPoliciesAndCertificate(ObservedState observed) {

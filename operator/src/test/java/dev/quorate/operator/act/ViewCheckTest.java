@@ -14,6 +14,7 @@ import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -119,7 +120,7 @@ class ViewCheckTest {
             for (Step step : List.of(
                     new Step.RecoverQuorum(leader, List.of(1, 3)),
                     new Step.StopMembers(uids, "why"),
-                    new Step.SwitchCluster("new", "data-zk-4", "1", null, null, List.of()),
+                    new Step.SwitchCluster("new", "data-zk-4", "1", null, null, List.of(), Instant.EPOCH),
                     new Step.RecordEpoch(1),
                     new Step.EvictMember(1, "zk-1", "u", next),
                     new Step.RestartBroken(1, "zk-1", "u", false, next),

@@ -100,6 +100,20 @@ class BackupHealthTest {
     }
 
     @Test
+    void backupOfReplacedDataDoesNotCount() {
+        report(backup(2, "Failed", true), backup(3, "Completed", true));
+        ensemble.getMetadata().getAnnotations().put(Labels.RESTORED_AT, time(4));
+
+        assertThat(report(backup(2, "Failed", true), backup(3, "Completed", true)))
+                .isEqualTo(SOUND);
+        assertThat(ensemble.getStatus().backup()).isEqualTo(new BackupStatus(null, null, "b2", time(2), "HTTP 403"));
+        report(backup(5, "Completed", true));
+        assertThat(ensemble.getStatus().backup())
+                .extracting(BackupStatus::lastSuccess)
+                .isEqualTo("b5");
+    }
+
+    @Test
     void scheduleThatIsNotInEffectDegrades() {
         health.report(ensemble, List.of(), Optional.of("It is refused"));
         assertThat(write().reason()).isEqualTo("ScheduleRefused");

@@ -3,6 +3,7 @@ package dev.quorate.operator.execute;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ public interface ClusterApi {
 
     /** Sets the storage request of a PVC. */
     void resize(String pvc, String size);
+
+    /** Suspends or resumes a Job that still has this resource version. */
+    void suspend(Job job, boolean suspended);
 
     /** Deletes an object that still has this resource version, which implies its uid. A Job outlasts its Pods. */
     void delete(HasMetadata live);

@@ -3,14 +3,18 @@ package dev.quorate.operator.execute;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.operator.observe.ObservedStateMapper;
+import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +49,7 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
 
     public static JobProgress read(ClusterApi api, Job job, Instant now) {
         var progress = new JobProgress(job, pods(api, job));
-        return progress.isFinished() || progress.hasStarted()
+        return progress.isFinished() || progress.isSuspended() || progress.hasStarted()
                 ? progress
                 : new JobProgress(job, progress.pods, progress.findObstacle(api, now));
     }
@@ -77,8 +81,74 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
         return pods.stream()
                 .filter(JobProgress::isAttempting)
                 .flatMap(JobProgress::statuses)
-                .anyMatch(status -> status.getState().getRunning() != null
-                        || status.getState().getTerminated() != null);
+                .anyMatch(JobProgress::hasStarted);
+    }
+
+    private static boolean hasStarted(ContainerStatus status) {
+        return status.getState().getRunning() != null || status.getState().getTerminated() != null;
+    }
+
+    /** Whether a container has started, also in an attempt that has failed. */
+    boolean hasRun() {
+        return statuses().anyMatch(JobProgress::hasStarted);
+    }
+
+    /** Returns how long the containers have run within a period. */
+    Duration runTime(Instant from, Instant to) {
+        return pods.stream()
+                .flatMap(pod -> statuses(pod).map(status -> runTime(pod, status.getState(), from, to)))
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** On a lost node a container seems to run for ever, but its Pod is no longer Ready. */
+    private static Duration runTime(Pod pod, ContainerState state, Instant from, Instant to) {
+        ContainerStateTerminated exit = state.getTerminated();
+        Instant start = time(exit != null
+                        ? exit.getStartedAt()
+                        : state.getRunning() != null ? state.getRunning().getStartedAt() : null)
+                .orElse(to);
+        Instant end = exit != null
+                ? time(exit.getFinishedAt()).orElse(start)
+                : ObservedStateMapper.condition(pod, "Ready", "False")
+                        .flatMap(lost -> time(lost.getLastTransitionTime()))
+                        .filter(start::isBefore)
+                        .orElse(to);
+        Duration ran = Duration.between(Collections.max(List.of(start, from)), Collections.min(List.of(end, to)));
+        return ran.isNegative() ? Duration.ZERO : ran;
+    }
+
+    /** A container that could not start has the start time 1970. */
+    private static Optional<Instant> time(@Nullable String text) {
+        return Optional.ofNullable(text).map(Instant::parse).filter(time -> !time.equals(Instant.EPOCH));
+    }
+
+    String uid() {
+        return job.getMetadata().getUid();
+    }
+
+    /** Returns the arguments of all containers, because an admission webhook may have added its own. */
+    List<String> arguments() {
+        return job.getSpec().getTemplate().getSpec().getContainers().stream()
+                .flatMap(container -> container.getArgs().stream())
+                .toList();
+    }
+
+    /** Whether the Job writes to this PVC, and not to an earlier one of its name. */
+    boolean mounts(PersistentVolumeClaim pvc) {
+        return !Instant.parse(job.getMetadata().getCreationTimestamp())
+                        .isBefore(Instant.parse(pvc.getMetadata().getCreationTimestamp()))
+                && job.getSpec().getTemplate().getSpec().getVolumes().stream()
+                        .flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
+                        .anyMatch(source ->
+                                source.getClaimName().equals(pvc.getMetadata().getName()));
+    }
+
+    boolean isSuspended() {
+        return Boolean.TRUE.equals(job.getSpec().getSuspend());
+    }
+
+    boolean hasFailed() {
+        return condition("Failed").isPresent();
     }
 
     private static boolean hasPod(List<Pod> pods) {
@@ -107,7 +177,7 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
     }
 
     public boolean isFinished() {
-        return hasSucceeded() || condition("Failed").isPresent();
+        return hasSucceeded() || hasFailed();
     }
 
     /** Returns the result of the newest successful run of a container. */

@@ -2,6 +2,7 @@ package dev.quorate.operator.execute;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import dev.quorate.operator.desired.backup.RestoreHistory;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Defaults;
@@ -19,6 +20,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the steps that create, expand and delete PVCs, and those that record the operator's state on them. */
@@ -77,9 +79,12 @@ record PvcSteps(LiveObjects live, MemberSteps members) {
     boolean markBootstrapped(Step.MarkBootstrapped step) {
         if (step.ensemble()) {
             var mark = new MetadataPatch().annotate(Labels.FOUNDED, step.clusterId());
-            Defaults.stored(Map.of(), live.pvcs())
-                    .map(Defaults::text)
-                    .ifPresent(text -> mark.annotate(Labels.DEFAULTS, text));
+            List<PersistentVolumeClaim> pvcs = live.pvcs();
+            Defaults.stored(Map.of(), pvcs).map(Defaults::text).ifPresent(text -> mark.annotate(Labels.DEFAULTS, text));
+            RestoreHistory.merge(Stream.concat(pvcs.stream(), Stream.of(live.ensemble()))
+                            .map(object -> object.getMetadata().getAnnotations())
+                            .toList())
+                    .forEach(mark::annotate);
             live.patchEnsemble(mark);
         }
         for (Pod pod : live.pods()) {

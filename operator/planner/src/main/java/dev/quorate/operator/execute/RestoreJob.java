@@ -2,17 +2,19 @@ package dev.quorate.operator.execute;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.BackupSource;
+import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.desired.backup.BackupJobs;
+import dev.quorate.operator.desired.backup.RestoreRecord;
 import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.config.InputHash;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
+import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.observe.SchedulingFailure;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -24,48 +26,103 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the Job that restores a backup into a member's PVC. The planner requests this with the PVC annotation {@link
- * Labels#RESTORE}, and this class reports failures in its value. Only the success of a Job that was created for this
- * very PVC removes the annotation.
+ * Labels#RESTORE}, and this class reports obstacles in its value. Only the success of a Job that was created for this
+ * very PVC removes the annotation. An instance makes one pass.
  *
- * @param afterEpoch see {@link BackupJobs#restore}
- * @param onRestored gets a description of the restored backup
+ * <p>The Job of {@code spec.bootstrap} replaces no data, so it runs again after each change of the spec. The Job of
+ * {@code spec.restore} is suspended unless the {@link RestoreRecord} names it. Its failure thus ends the request even if
+ * the Job is deleted before an operator has seen it.
  */
-public record RestoreJob(
-        ClusterApi api,
-        Owner owner,
-        BackupJobs jobs,
-        AccessCheck access,
-        long afterEpoch,
-        Consumer<String> onRestored) {
-    /** Lists the ensemble's PVCs. */
-    public List<PersistentVolumeClaim> pvcs() {
-        return api.list(PersistentVolumeClaim.class, Map.of(Labels.ENSEMBLE, owner.name()));
+public final class RestoreJob {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final ClusterApi api;
+    private final Owner owner;
+    private final Ensemble ensemble;
+    private final BackupJobs jobs;
+    private final AccessCheck access;
+    private final List<PersistentVolumeClaim> pvcs;
+    private final @Nullable Job found;
+    private final Optional<JobProgress> own;
+    private final RestoreTracker tracker;
+
+    /**
+     * Reads the live Ensemble and Job.
+     *
+     * @param pvcs the ensemble's live PVCs
+     */
+    public RestoreJob(
+            ClusterApi api,
+            ResourceNames names,
+            Owner owner,
+            String toolsImage,
+            AccessCheck access,
+            List<PersistentVolumeClaim> pvcs,
+            Instant now) {
+        var live = new LiveObjects(api, names, owner);
+        this.api = api;
+        this.owner = owner;
+        this.access = access;
+        this.pvcs = pvcs;
+        this.ensemble = live.ensemble();
+        if (ensemble.getSpec() == null) {
+            throw new StaleViewException("The spec of Ensemble " + names.ensemble() + " is no longer readable");
+        }
+        this.jobs = new BackupJobs(names, ensemble.getSpec(), toolsImage);
+        this.found = api.get(Job.class, names.restoreJob());
+        this.own = Optional.ofNullable(found)
+                .filter(job -> owner.controls(job.getMetadata()))
+                .map(job -> JobProgress.read(api, job, now));
+        this.tracker = new RestoreTracker(live, ensemble, pvcs, own, now);
     }
 
-    /** Takes the next step. Returns false if no PVC waits for a backup that the spec names. */
-    public boolean advance(Optional<RestoreRequest> request, List<PersistentVolumeClaim> pvcs, Instant now) {
+    /** Whether the Ensemble has a {@code spec.restore} for its cluster, or the record of one that is not closed. */
+    public static boolean isRequested(Ensemble ensemble, Owner owner) {
+        Map<String, String> annotations = ensemble.getMetadata().getAnnotations();
+        return RestoreRequest.of(ensemble.getSpec(), owner, annotations).isPresent()
+                || RestoreRecord.of(annotations)
+                        .filter(record -> record.ended() == null)
+                        .isPresent();
+    }
+
+    static boolean isStagedFor(PersistentVolumeClaim pvc, RestoreRequest request) {
+        return Labels.isStaged(pvc)
+                && Labels.annotation(pvc, Labels.CLUSTER_ID).equals(Optional.of(request.clusterId()));
+    }
+
+    /**
+     * Takes the next step. Returns false if no PVC waits for a backup that the spec names.
+     *
+     * @param onRestored gets a description of the restored backup
+     */
+    public boolean advance(Consumer<String> onRestored) {
+        Optional<RestoreRequest> request = tracker.update();
         Optional<PersistentVolumeClaim> marked = pvcs.stream()
-                .filter(pvc -> pvc.getMetadata().getAnnotations().containsKey(Labels.RESTORE)
+                .filter(pvc -> Labels.annotation(pvc, Labels.RESTORE).isPresent()
                         && backupFor(pvc, request).isPresent())
                 .min(Comparator.comparing(PersistentVolumeClaim::isMarkedForDeletion));
-        Job live = api.get(Job.class, jobs.names().restoreJob());
         if (marked.isPresent() && !marked.get().isMarkedForDeletion()) {
-            advance(backupFor(marked.get(), request).orElseThrow(), marked.get(), live, now);
-        } else if (live != null && owner.controls(live.getMetadata())) {
-            delete(live); // its Pod would keep the PVC from ever being deleted
+            advance(backupFor(marked.get(), request).orElseThrow(), marked.get(), onRestored);
+        } else {
+            own.filter(job -> !showsFailure(job)).ifPresent(this::retire);
         }
         return marked.isPresent();
     }
 
+    /** A failed Job stays for its log, unless its Pod keeps a PVC from being deleted. */
+    private boolean showsFailure(JobProgress job) {
+        return job.hasFailed()
+                && tracker.hasEndedRequest()
+                && pvcs.stream().noneMatch(pvc -> pvc.isMarkedForDeletion() && job.mounts(pvc));
+    }
+
     private Optional<BackupSource> backupFor(PersistentVolumeClaim pvc, Optional<RestoreRequest> request) {
         return Labels.isStaged(pvc)
-                ? request.filter(each ->
-                                Labels.annotation(pvc, Labels.CLUSTER_ID).equals(Optional.of(each.clusterId())))
-                        .map(RestoreRequest::backup)
+                ? request.filter(each -> isStagedFor(pvc, each)).map(RestoreRequest::backup)
                 : jobs.spec().backupToRestore();
     }
 
-    private void advance(BackupSource backup, PersistentVolumeClaim pvc, @Nullable Job live, Instant now) {
+    private void advance(BackupSource backup, PersistentVolumeClaim pvc, Consumer<String> onRestored) {
         ClusterIdentity identity = ClusterIdentity.of(pvc);
         if (identity == null) {
             return; // the planner reports it
@@ -74,25 +131,33 @@ public record RestoreJob(
         Optional<String> refusal =
                 access.ofJob(jobs.names(), jobs.spec(), field + ".fromBackup.source", backup.source(), backup.file());
         if (refusal.isPresent()) {
-            if (live != null && owner.controls(live.getMetadata())) {
-                delete(live);
-            }
+            own.ifPresent(this::retire);
             mark(pvc, refusal.get());
             return;
         }
-        boolean separateLog = pvc.getMetadata().getAnnotations().containsKey(Labels.SEPARATE_LOG);
+        boolean separateLog = Labels.annotation(pvc, Labels.SEPARATE_LOG).isPresent();
+        long afterEpoch = RestoreRequest.recordedEpoch(ensemble.getMetadata().getAnnotations());
         Job wanted = jobs.restore(owner.reference(), identity, separateLog, backup, afterEpoch);
-        String hash = InputHash.ofText(pvc.getMetadata().getUid() + new ObjectMapper().valueToTree(wanted.getSpec()));
-        String name = jobs.names().restoreJob();
-        if (live == null) {
+        String hash = InputHash.ofText(pvc.getMetadata().getUid() + JSON.valueToTree(wanted.getSpec()));
+        if (found == null) {
             create(pvc, wanted, hash);
-        } else if (!owner.controls(live.getMetadata())) {
-            mark(pvc, "Job " + name + " has another owner. Wait until it is gone, or delete it");
-        } else if (!hash.equals(live.getMetadata().getAnnotations().get(Labels.INPUT_HASH))) {
-            delete(live);
+        } else if (own.isEmpty()) {
+            mark(pvc, "Job " + jobs.names().restoreJob() + " has another owner. Wait until it is gone, or delete it");
+        } else if (found.isMarkedForDeletion()
+                || !(Labels.annotation(found, Labels.INPUT_HASH).equals(Optional.of(hash))
+                        || hasBegun(own.get(), pvc, identity))) {
+            retire(own.get());
         } else {
-            follow(pvc, backup, JobProgress.read(api, live, now));
+            follow(pvc, backup, own.get(), onRestored);
         }
+    }
+
+    /** A Job of {@code spec.restore} that has begun to fill this PVC goes on, whatever else changes. */
+    private static boolean hasBegun(JobProgress job, PersistentVolumeClaim pvc, ClusterIdentity identity) {
+        return Labels.isStaged(pvc)
+                && (job.hasRun() || job.isFinished())
+                && job.mounts(pvc)
+                && job.arguments().contains(BackupJobs.clusterIdOption(identity.clusterId()));
     }
 
     private void create(PersistentVolumeClaim pvc, Job wanted, String hash) {
@@ -103,8 +168,9 @@ public record RestoreJob(
             return;
         }
         pods.adaptToOpenShift(jobs.spec().podTemplate());
+        wanted.getSpec().setSuspend(Labels.isStaged(pvc) ? true : null);
         try {
-            api.create(new JobBuilder(wanted)
+            api.create(wanted.edit()
                     .editMetadata()
                     .addToAnnotations(Labels.INPUT_HASH, hash)
                     .endMetadata()
@@ -113,13 +179,17 @@ public record RestoreJob(
             if (!ClusterApi.isRefusal(e) || e.getStatus() == null) {
                 throw e;
             }
-            mark(pvc, "The API server refused the Job: " + e.getStatus().getMessage());
+            mark(pvc, "The API server refused the Job: " + ClusterApi.message(e));
             return;
         }
         mark(pvc, Labels.RESTORE_PENDING);
     }
 
-    private void follow(PersistentVolumeClaim pvc, BackupSource backup, JobProgress progress) {
+    private void follow(
+            PersistentVolumeClaim pvc, BackupSource backup, JobProgress progress, Consumer<String> onRestored) {
+        if (Labels.isStaged(pvc)) {
+            tracker.recordJob(progress.hasSucceeded() ? null : progress.uid());
+        }
         if (progress.hasSucceeded()) {
             annotate(
                     pvc,
@@ -130,13 +200,16 @@ public record RestoreJob(
                     .map(summary -> "Restored " + summary.path("znodes").asLong() + " znodes from "
                             + summary.path("location").asText())
                     .orElse("Restored the backup"));
-        } else if (progress.isFinished() && Labels.isStaged(pvc)) {
-            mark(pvc, progress.failure());
-        } else if (progress.isFinished()) {
-            mark(
-                    pvc,
-                    progress.failure() + ". Correct spec.bootstrap, or remove the cause and try again: "
-                            + BackupJobs.retryRestoreCommand(jobs.names()));
+        } else if (progress.hasFailed()) {
+            // The next pass ends a spec.restore.
+            if (!Labels.isStaged(pvc)) {
+                mark(
+                        pvc,
+                        progress.failure() + ". Correct spec.bootstrap, or remove the cause and try again: "
+                                + BackupJobs.retryRestoreCommand(jobs.names()));
+            }
+        } else if (progress.isSuspended()) {
+            api.suspend(progress.job(), false);
         } else {
             // The scheduler reports a PVC that is still being provisioned as an obstacle too.
             mark(
@@ -150,12 +223,12 @@ public record RestoreJob(
     }
 
     private void mark(PersistentVolumeClaim pvc, String state) {
-        if (!state.equals(pvc.getMetadata().getAnnotations().get(Labels.RESTORE))) {
+        if (!Labels.annotation(pvc, Labels.RESTORE).equals(Optional.of(state))) {
             annotate(pvc, new MetadataPatch().annotate(Labels.RESTORE, state));
         }
     }
 
-    /** The resource version in the patch makes it fail on a PVC that was changed or recreated meanwhile. */
+    /** The resource version makes the patch fail on a PVC that was changed or recreated meanwhile. */
     private void annotate(PersistentVolumeClaim pvc, MetadataPatch patch) {
         api.patch(
                 PersistentVolumeClaim.class,
@@ -163,9 +236,13 @@ public record RestoreJob(
                 patch.ifVersion(pvc.getMetadata().getResourceVersion()));
     }
 
-    private void delete(Job job) {
-        if (!job.isMarkedForDeletion()) {
-            api.delete(job);
+    /** Deletes a Job without ending its request. One that is recorded and may still fail is suspended first. */
+    private void retire(JobProgress progress) {
+        if (progress.uid().equals(tracker.recordedJob()) && !progress.isFinished() && !progress.isSuspended()) {
+            api.suspend(progress.job(), true);
+        } else if (!progress.job().isMarkedForDeletion()) {
+            tracker.recordJob(null);
+            api.delete(progress.job());
         }
     }
 }

@@ -1,16 +1,31 @@
 package dev.quorate.operator.execute;
 
+import dev.quorate.operator.desired.backup.RestoreHistory;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the steps that switch an Ensemble to a restored cluster, or discard that cluster's PVCs. */
 record RestoreSteps(LiveObjects live) {
     boolean recordEpoch(Step.RecordEpoch step) {
-        live.patchEnsemble(new MetadataPatch().annotate(Labels.EPOCH, Long.toString(step.epoch())));
+        recordHistory(Map.of(Labels.EPOCH, Long.toString(step.epoch())), new MetadataPatch());
         return true;
+    }
+
+    /** Writes a {@link RestoreHistory} to the PVCs, and last to the Ensemble, because the caller repeats until it is there. */
+    void recordHistory(Map<String, String> history, MetadataPatch forEnsemble) {
+        for (PersistentVolumeClaim pvc : live.pvcs()) {
+            if (!PvcSteps.isRemoved(pvc)) {
+                var copy = new MetadataPatch();
+                history.forEach(copy::annotate);
+                live.patchPvc(pvc.getMetadata().getName(), copy);
+            }
+        }
+        history.forEach(forEnsemble::annotate);
+        live.patchEnsemble(forEnsemble);
     }
 
     /** The first write commits the switch, and the last one ends it. A repeat skips the writes that are done. */
@@ -24,7 +39,10 @@ record RestoreSteps(LiveObjects live) {
         var keep = new MetadataPatch().annotate(Labels.REMOVED, Labels.KEPT).ownedBy(null);
         step.oldPvcs().forEach(pvc -> live.patchPvc(pvc, keep));
         if (!Labels.isBootstrappedAs(live.ensemble(), step.clusterId())) {
-            live.patchEnsemble(new MetadataPatch().annotate(Labels.FOUNDED, step.clusterId()));
+            live.patchEnsemble(new MetadataPatch()
+                    .annotate(Labels.FOUNDED, step.clusterId())
+                    .annotate(Labels.RESTORED_AT, step.now().toString())
+                    .annotate(Labels.RESTORE_REQUEST, null));
         }
         var release = new MetadataPatch().annotate(Labels.REMOVED, null);
         if (step.logPvc() != null) {

@@ -3,6 +3,7 @@ package dev.quorate.operator.forecast;
 import dev.quorate.admin.diagnosis.Tolerance;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.MaintenanceWindow;
+import dev.quorate.operator.desired.backup.RestoreRecord;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.execute.MetadataPatch;
@@ -12,7 +13,6 @@ import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.objects.Drift;
 import dev.quorate.operator.plan.state.ObservedHealth;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -237,10 +237,7 @@ final class Rehearsal {
                 cluster.spec = cluster.spec.toBuilder().maintenance(null).build();
             case UpgradePending -> cluster.now = cluster.now.plusSeconds(cluster.spec.levelSettleSeconds());
             case SwitchingTls -> cluster.annotations().put(TlsAnnotations.DISCONNECT_CLIENTS, "true");
-            case Restoring ->
-                observed.pvcs().values().stream()
-                        .filter(pvc -> pvc.recorded().restore() != null)
-                        .forEach(this::fill);
+            case Restoring -> runRestoreJob();
             case VolumesGrowing -> {
                 if (!refusals.isEmpty()) {
                     return false;
@@ -254,13 +251,19 @@ final class Rehearsal {
         return holds.add(Obstacle.of(problem));
     }
 
-    /** Stands in for the restore Job. */
-    private void fill(ObservedPvc pvc) {
-        var patch = new MetadataPatch().annotate(Labels.RESTORE, null);
-        RestoreStaging.request(observed)
-                .ifPresent(request ->
-                        patch.annotate(Labels.RESTORED_FROM, request.backup().file()));
-        cluster.objects.patch(PersistentVolumeClaim.class, pvc.name(), patch);
+    /** Stands in for the restore Job, and for its record. */
+    private void runRestoreJob() {
+        var filled = new MetadataPatch().annotate(Labels.RESTORE, null);
+        RestoreStaging.request(observed).ifPresent(request -> {
+            filled.annotate(Labels.RESTORED_FROM, request.backup().file());
+            cluster.annotations()
+                    .put(
+                            Labels.RESTORE_REQUEST,
+                            RestoreRecord.start(request, cluster.now).text());
+        });
+        observed.pvcs().values().stream()
+                .filter(pvc -> pvc.recorded().restore() != null)
+                .forEach(pvc -> cluster.objects.patch(PersistentVolumeClaim.class, pvc.name(), filled));
     }
 
     private void conclude(Problem problem) {

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,11 @@ final class SimulatedObjects implements ClusterApi {
         var pvc = require(PersistentVolumeClaim.class, name);
         pvc.getSpec().getResources().getRequests().put("storage", new Quantity(size));
         bind(pvc);
+    }
+
+    @Override
+    public void suspend(Job job, boolean suspended) {
+        job.getSpec().setSuspend(suspended);
     }
 
     @Override

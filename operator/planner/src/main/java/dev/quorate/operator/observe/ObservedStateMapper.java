@@ -179,6 +179,19 @@ public final class ObservedStateMapper {
         return condition(pod, "Ready", "True").isPresent();
     }
 
+    /** Returns since when the member is known to serve. Beside a failing sidecar, Kubernetes records no time for that. */
+    public static Optional<Instant> servingSince(Pod pod, Instant now) {
+        return condition(pod, "Ready", "True")
+                .map(ready ->
+                        ready.getLastTransitionTime() == null ? now : Instant.parse(ready.getLastTransitionTime()))
+                .or(() -> Optional.of(now)
+                        .filter(time ->
+                                condition(pod, "ContainersReady", "False").isPresent()
+                                        && pod.getStatus().getContainerStatuses().stream()
+                                                .anyMatch(container -> isServer(container)
+                                                        && Boolean.TRUE.equals(container.getReady()))));
+    }
+
     /**
      * Returns whether a container has failed repeatedly, the last time soon after its start, and has not been Ready
      * since.
@@ -386,7 +399,7 @@ public final class ObservedStateMapper {
         return Optional.of(Explanation.of(last == null ? reason : reason + ": " + ServerExit.describe(last)));
     }
 
-    static Optional<PodCondition> condition(Pod pod, String type, String status) {
+    public static Optional<PodCondition> condition(Pod pod, String type, String status) {
         return pod.getStatus().getConditions().stream()
                 .filter(condition -> condition.getType().equals(type)
                         && condition.getStatus().equals(status))

@@ -67,7 +67,7 @@ public final class CordonHold {
                 || (podTolerates && (inputs == null || !tolerates(inputs.podTemplate())));
     }
 
-    private static boolean tolerates(@Nullable PodTemplate template) {
+    static boolean tolerates(@Nullable PodTemplate template) {
         return template != null && template.tolerations() != null && tolerates(template.tolerations());
     }
 

@@ -1,7 +1,7 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.backup.RestoreRequest;
+import dev.quorate.operator.desired.backup.RestoreRecord;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.rollout.AuthSecretGate;
@@ -14,8 +14,9 @@ import dev.quorate.operator.plan.state.ObservedTls;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.storage.RestoreQuota;
 import dev.quorate.operator.plan.storage.RestoreStaging;
-import dev.quorate.operator.plan.storage.UnboundPvcRules;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,8 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>{@link RestoreStaging} creates a PVC, which a Job fills. All other rules continue, and ignore that PVC.
- *   <li>Once the Job has succeeded, the old members stop. They start again if the request is withdrawn.
+ *   <li>Once the Job has succeeded, the old members stop. They start again if the request is withdrawn
+ *       or ends, which the reconciler of the Job records in a {@link RestoreRecord}.
  *   <li>Once no old process can run, {@link Step.SwitchCluster} makes the new PVC the only member's. From its first
  *       write on, the switch is finished whatever the spec says.
  * </ol>
@@ -45,6 +47,8 @@ final class InPlaceRestore {
         }
         return RestoreStaging.discard(observed)
                 .or(() -> Blockers.invalidSpec(observed).isPresent()
+                                || (RestoreStaging.openRequest(observed).isPresent()
+                                        && RestoreQuota.shortage(observed).isPresent())
                         ? Optional.empty()
                         : RestoreStaging.create(observed, identity -> desired(observed, identity)));
     }
@@ -57,13 +61,25 @@ final class InPlaceRestore {
     private static Optional<ObservedPvc> target(ObservedState observed) {
         return RestoreStaging.pvc(observed)
                 .filter(pvc -> RestoreStaging.isCommitted(observed, pvc)
-                        || (pvc.recorded().restore() == null && !observed.spec().paused() && canStart(observed)));
+                        || (pvc.recorded().restore() == null
+                                && !observed.spec().paused()
+                                && isInTime(observed)
+                                && canStart(observed)));
+    }
+
+    /** After an absence of the operator, the planner may run before the end of a request is recorded. */
+    private static boolean isInTime(ObservedState observed) {
+        return RestoreStaging.openRequest(observed)
+                .flatMap(request -> request.record(observed.planningInputs().annotations()))
+                .filter(record -> record.isInTime(observed.planningInputs().time()))
+                .isPresent();
     }
 
     /** The old members keep serving while the new one is known to be unable to start. */
     private static boolean canStart(ObservedState observed) {
         return Blockers.invalidSpec(observed).isEmpty()
                 && Blockers.credentialsIncomplete(observed).isEmpty()
+                && RestoreProgress.hindrance(observed).isEmpty()
                 && ForeignObjects.problem(observed).isEmpty()
                 && AuthSecretGate.problem(observed).isEmpty()
                 && (!ObservedTls.needsCertificate(observed)
@@ -127,7 +143,8 @@ final class InPlaceRestore {
                         : observed.spec().image(),
                 Stream.concat(oldLogs, observed.memberPvcs().stream())
                         .map(ObservedPvc::name)
-                        .toList()));
+                        .toList(),
+                observed.planningInputs().time().truncatedTo(ChronoUnit.SECONDS)));
     }
 
     /** Returns what the switch waits for, or empty if none is under way. */
@@ -181,38 +198,6 @@ final class InPlaceRestore {
     static Optional<Problem> preparing(ObservedState observed) {
         return RestoreStaging.request(observed)
                 .filter(request -> target(observed).isEmpty())
-                .map(request -> preparing(observed, request));
-    }
-
-    private static Problem preparing(ObservedState observed, RestoreRequest request) {
-        Optional<ObservedPvc> pvc = RestoreStaging.pvc(observed);
-        String file = request.backup().file();
-        String job = "job/" + observed.names().restoreJob();
-        String state =
-                pvc.isEmpty() ? Labels.RESTORE_PENDING : pvc.get().recorded().restore();
-        if (state == null) {
-            return observed.spec().paused()
-                    ? new Problem(Reason.Paused, "The backup " + file + " replaces the data once spec.paused is false")
-                    : new Problem(
-                            Reason.Restoring,
-                            "The backup " + file
-                                    + " replaces the data once no other problem keeps a member from starting");
-        }
-        if (state.equals(Labels.RESTORE_PENDING)) {
-            return new Problem(
-                    Reason.Restoring,
-                    Explanation.of(
-                                    "Restoring " + file
-                                            + " into a new PVC. The members keep their data meanwhile. If no Job appears, see the operator's log. ")
-                            .then(pvc.flatMap(each -> UnboundPvcRules.explain(observed, each.id()))
-                                    .orElse(Explanation.of("To follow it: ")
-                                            .thenCommand(observed.names().kubectl() + "logs -f " + job))));
-        }
-        return new Problem(
-                Reason.RestoreFailed,
-                Explanation.of("The members and their data are unchanged, because " + file + " cannot be restored: "
-                                + state + ". The request stays in force. Remove the cause and delete " + job
-                                + " to try again, or withdraw the request: ")
-                        .thenCommand(observed.names().patchCommand("{\"spec\":{\"restore\":null}}")));
+                .map(request -> RestoreProgress.of(observed, request));
     }
 }

@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -229,6 +230,7 @@ final class ClusterModel {
                 .withName(NAMES.ensemble())
                 .withUid(owner.uid())
                 .withResourceVersion(uid())
+                .withManagedFields(restore.managedFields())
                 .addToAnnotations(annotations)
                 .addToAnnotations(Labels.FOUNDED, bootstrapped)
                 .build());
@@ -246,7 +248,7 @@ final class ClusterModel {
      * Advances the model by one second: Pods are scheduled and started, and members bootstrap, synchronize and elect.
      */
     void settle() {
-        nowMs += 1000;
+        restore.pass(Duration.ofSeconds(1));
         List.copyOf(pods.entrySet()).stream()
                 .filter(pod -> pod.getValue().goneAtMs <= nowMs)
                 .filter(pod -> !downNodes.contains(pod.getValue().node))
@@ -268,6 +270,7 @@ final class ClusterModel {
         learn();
         elect();
         balance.settle();
+        restore.settle();
         pods.forEach((id, member) -> {
             if (inSync(id)) {
                 Objects.requireNonNull(pvcs.get(id)).logged = nowMs;
@@ -659,7 +662,9 @@ final class ClusterModel {
         logPvcs.entrySet().removeIf(log -> log.getValue().terminating() && !pods.containsKey(log.getKey()));
         pvcs.entrySet().removeIf(pvc -> {
             Member user = pods.get(pvc.getKey());
-            boolean goes = pvc.getValue().terminating() && (user == null || user.node == null);
+            boolean goes = pvc.getValue().terminating()
+                    && (user == null || user.node == null)
+                    && !restore.job.holds(pvc.getValue());
             if (goes && (isMember(pvc.getKey()) || !isBootstrapped())) {
                 lostPvcs.add(pvc.getValue().uid);
             }
@@ -716,9 +721,17 @@ final class ClusterModel {
     /** The manifest has none of the operator's annotations. */
     private void newEnsemble() {
         allPvcs().filter(ModelPvc::owned).forEach(ModelPvc::setOwners);
+        restore.onEnsembleDeleted();
         owner = new Owner("zk", uid());
         bootstrapped = null;
-        annotations.keySet().removeAll(Set.of(Labels.DEFAULTS));
+        annotations
+                .keySet()
+                .removeAll(Set.of(
+                        Labels.DEFAULTS,
+                        Labels.EPOCH,
+                        Labels.RESTORE_REQUEST,
+                        Labels.ENDED_RESTORES,
+                        Labels.RESTORED_AT));
     }
 
     /** The operator loses what it keeps in memory. */

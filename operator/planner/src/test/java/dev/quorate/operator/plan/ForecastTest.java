@@ -252,7 +252,7 @@ class ForecastTest {
                 .contains("Pod/zk-4", "PersistentVolumeClaim/log-zk-4", "NetworkPolicy/zk-default-ingress")
                 .filteredOn(name -> !name.matches("(Pod|PersistentVolumeClaim|NetworkPolicy)/.*"))
                 .containsExactlyElementsOf(cluster.objects.keySet().stream()
-                        .filter(name -> !name.startsWith("ConfigMap/uid"))
+                        .filter(name -> !name.startsWith("ConfigMap/zk-admission-"))
                         .toList());
         assertThat(footprint).isEqualTo(new Footprint(footprint.objects(), 400, 4L << 30, 12L << 30));
     }

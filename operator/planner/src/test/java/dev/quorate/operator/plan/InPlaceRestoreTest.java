@@ -7,6 +7,7 @@ import dev.quorate.crds.RestoreSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.backup.RestoreRequest;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.forecast.Forecast;
 import dev.quorate.operator.plan.state.IdentityResolver;
@@ -65,7 +66,7 @@ class InPlaceRestoreTest {
         assertThat(problem().reason()).isEqualTo(Reason.RestoreFailed);
         assertThat(problem().message())
                 .contains("unchanged", "The key is wrong")
-                .endsWith("{\"restore\":null}}'");
+                .containsPattern("\"requestedAt\":\"1970-[^\"]+\"}}}'$");
 
         restore.set(null);
         cluster.reconcile();
@@ -168,7 +169,7 @@ class InPlaceRestoreTest {
     void usedTokenAuthorizesNoBootstrapAfterARestore() {
         cluster.bootstrapped = "cr.reset1";
         restore.request("a.qbk");
-        String restored = RestoreRequest.of(cluster.spec, cluster.owner, cluster.bootstrapped, 0)
+        String restored = RestoreRequest.of(cluster.spec, cluster.owner, Map.of(Labels.FOUNDED, "cr.reset1"))
                 .orElseThrow()
                 .clusterId();
 

@@ -42,6 +42,7 @@ final class ModelActuator implements StepExecutor.Generator {
         for (int quiet = 0; quiet < QUIET; ) {
             assertThat(steps).as("the steps of a planner that must converge").hasSizeLessThan(MAX_ROUNDS);
             cluster.settle();
+            cluster.restore.reconcileJob();
             Step step = Planner.plan(cluster.observe(), Set.of(refused)).step();
             perform(step);
             quiet = step instanceof Step.Wait || step instanceof Step.Done ? quiet + 1 : 0;
@@ -85,12 +86,23 @@ final class ModelActuator implements StepExecutor.Generator {
         boolean quorum = cluster.quorumRuns();
         boolean quorumStayed = cluster.quorumStays();
         Set<Integer> votersBefore = Set.copyOf(cluster.voters);
+        long running = cluster.pods.values().stream()
+                .filter(member -> !member.terminating)
+                .count();
         ClusterModel.check(!step.summary().isBlank(), "A step has no message");
         cluster.api.run(
                 () -> new StepExecutor(cluster.api, new ModelMembers(cluster), this, ClusterModel.NAMES, decidedFor)
                         .perform(step, viewCheck));
-        if (step instanceof Step.StopMembers
-                && (Boolean.TRUE.equals(cluster.spec.hibernated()) || cluster.restore.mayStopMembers())) {
+        if (step instanceof Step.StopMembers) {
+            if (!Boolean.TRUE.equals(cluster.spec.hibernated())
+                    && cluster.pods.values().stream()
+                                    .filter(member -> !member.terminating)
+                                    .count()
+                            < running) {
+                if (cluster.restore.committed().isEmpty()) {
+                    cluster.restore.checkAsked();
+                }
+            }
             return;
         }
         var lost = new TreeSet<>(before);

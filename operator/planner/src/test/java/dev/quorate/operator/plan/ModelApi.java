@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.List;
@@ -111,7 +112,9 @@ final class ModelApi implements ClusterApi {
     @Override
     public <T extends HasMetadata> List<T> list(Class<T> kind, Map<String, String> labels) {
         Stream<? extends HasMetadata> all = kind == Pod.class
-                ? cluster.pods.keySet().stream().map(this::pod)
+                ? labels.containsKey(Labels.ENSEMBLE)
+                        ? cluster.pods.keySet().stream().map(this::pod)
+                        : cluster.restore.job.pods().stream()
                 : kind == PersistentVolumeClaim.class
                         ? cluster.allPvcs().map(ModelPvc::object)
                         : cluster.objects.values().stream();
@@ -137,6 +140,10 @@ final class ModelApi implements ClusterApi {
                 .withStatus(ready ? "True" : "False")
                 .withLastTransitionTime(Instant.ofEpochMilli(ready ? member.readySinceMs : member.unreadySinceMs)
                         .toString())
+                .endCondition()
+                .addNewCondition()
+                .withType("ContainersReady")
+                .withStatus(ready ? "True" : "False")
                 .endCondition();
         if (member.started) {
             status.addNewContainerStatus()
@@ -165,11 +172,16 @@ final class ModelApi implements ClusterApi {
         if (object instanceof Pod pod) {
             start(id(name), pod);
         } else if (object instanceof PersistentVolumeClaim pvc) {
+            require(cluster.restore.fitsQuota(), Codes.FORBIDDEN);
             (name.startsWith("log-") ? cluster.logPvcs : cluster.pvcs)
                     .put(id(name), new ModelPvc(cluster.uid(), pvc, cluster.now()));
         } else {
-            store(object, cluster.uid());
-            if (name.equals(ClusterModel.NAMES.credentials())) {
+            store(object, cluster.uid())
+                    .getMetadata()
+                    .setCreationTimestamp(cluster.now().toString());
+            if (object instanceof Job) {
+                cluster.restore.onJobCreated();
+            } else if (name.equals(ClusterModel.NAMES.credentials())) {
                 cluster.credentials = object;
             }
         }
@@ -204,6 +216,19 @@ final class ModelApi implements ClusterApi {
                 .build());
         cluster.objects.put(key(object), object);
         return object;
+    }
+
+    /** Stores what a controller has written. */
+    void update(Job job) {
+        store(job, job.getMetadata().getUid());
+    }
+
+    @Override
+    public void suspend(Job job, boolean suspended) {
+        beforeWrite();
+        requireUnchanged(job);
+        update(job.edit().editSpec().withSuspend(suspended).endSpec().build());
+        cluster.restore.settle();
     }
 
     @Override
@@ -295,6 +320,7 @@ final class ModelApi implements ClusterApi {
         switch (live) {
             case Pod _ -> cluster.deletePod(id(name));
             case PersistentVolumeClaim _ -> deletePvc(id(name), cluster.pvc(name));
+            case Job _ -> cluster.restore.onJobRetired();
             default -> cluster.objects.remove(key(live));
         }
     }
@@ -309,7 +335,11 @@ final class ModelApi implements ClusterApi {
             check(!cluster.runs(id), "The PVC of a running member is deleted");
             check(pvc.toDelete() && !cluster.isMember(id), "A retained PVC with a volume is deleted");
         }
-        Stream.of(cluster.pvcs, cluster.logPvcs).forEach(all -> all.values().remove(pvc));
+        if (cluster.restore.job.holds(pvc)) {
+            pvc.terminate();
+        } else {
+            Stream.of(cluster.pvcs, cluster.logPvcs).forEach(all -> all.values().remove(pvc));
+        }
     }
 
     @Override

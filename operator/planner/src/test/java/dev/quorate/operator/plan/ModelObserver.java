@@ -74,6 +74,7 @@ final class ModelObserver {
         var objects = new ArrayList<>(cluster.objects.values());
         cluster.allPvcs().map(ModelPvc::object).forEach(objects::add);
         objects.add(NAMESPACE);
+        cluster.restore.quota().ifPresent(objects::add);
         Map<String, String> annotations = cluster.ensemble().getMetadata().getAnnotations();
         Defaults defaults = defaults(annotations);
         var observed = new ObservedState(
@@ -149,6 +150,11 @@ final class ModelObserver {
                 troubles.put(id, new NodeTrouble(node, NodeTrouble.Kind.GONE));
             } else if (node != null && member.node == null && cluster.cordoned.contains(node)) {
                 troubles.put(id, new NodeTrouble(node, NodeTrouble.Kind.CORDONED));
+            }
+        });
+        cluster.pvcs.forEach((id, pvc) -> {
+            if (pvc.staged() && pvc.home != null && cluster.nodeState(pvc.home) == NodeState.NOT_READY) {
+                troubles.put(id, new NodeTrouble(pvc.home, NodeTrouble.Kind.NOT_READY));
             }
         });
         return troubles;

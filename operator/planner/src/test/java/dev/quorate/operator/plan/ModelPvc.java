@@ -42,6 +42,10 @@ final class ModelPvc {
     @Nullable
     String diskOf;
 
+    /** The file that a Job has restored into the volume. */
+    @Nullable
+    String backup;
+
     /** The last logged zxid. */
     long logged;
 

@@ -5,7 +5,6 @@ import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.status.StatusReason;
 import io.prometheus.client.Collector;
-import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,12 +38,14 @@ public final class BackupMetrics extends Collector {
 
     /**
      * @param scheduledSince when the schedule began, which counts until there is a backup; null without a schedule
+     * @param restoredAt when a restore has replaced the data, which counts until the new cluster has a backup, or null
      * @param maxAge null if no backup is due
      */
     void report(
             ResourceNames names,
             Collection<EnsembleBackup> backups,
             @Nullable Instant scheduledSince,
+            @Nullable Instant restoredAt,
             @Nullable Duration maxAge) {
         Optional<Instant> since = backups.stream()
                 // A backup of an earlier point in time does not protect the current data.
@@ -52,7 +53,8 @@ public final class BackupMetrics extends Collector {
                         && backup.getSpec().at() == null)
                 .flatMap(backup -> parse(backup.getStatus().takenAt()))
                 .max(Comparator.naturalOrder())
-                .or(() -> Optional.ofNullable(scheduledSince));
+                .or(() -> Optional.ofNullable(scheduledSince))
+                .map(time -> restoredAt != null && restoredAt.isAfter(time) ? restoredAt : time);
         boolean pruneFailed = scheduledSince != null && hasLastPruneFailed(backups);
         since.ifPresentOrElse(
                 time -> ensembles.put(names, new Freshness(time, maxAge, pruneFailed)), () -> ensembles.remove(names));
@@ -80,7 +82,7 @@ public final class BackupMetrics extends Collector {
     public List<MetricFamilySamples> collect() {
         var age = new GaugeMetricFamily(
                 "quorate_ensemble_backup_age_seconds",
-                "Seconds since the last good backup was taken. Without one, since the schedule began.",
+                "Seconds since the last good backup was taken. Without one, since the schedule began or a restore replaced the data.",
                 LABELS);
         var maxAge = new GaugeMetricFamily(
                 "quorate_ensemble_backup_max_age_seconds",

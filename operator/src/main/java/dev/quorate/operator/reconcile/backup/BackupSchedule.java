@@ -16,6 +16,7 @@ import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.execute.JobPods;
+import dev.quorate.operator.observe.ObservedStateMapper;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -28,10 +29,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, updates or deletes the CronJob for {@code spec.backup.schedule}. It also creates an EnsembleBackup for each
@@ -151,14 +154,23 @@ record BackupSchedule(KubernetesClient client, Ensemble ensemble, Owner owner, B
         Set<String> recorded = names(backups.stream());
         runs.stream().filter(name -> !recorded.contains(name)).forEach(this::createRecord);
         of(ensemble)
-                .ifPresent(backup -> expired(backups, backup.keep()).stream()
-                        .filter(old -> !runs.contains(old.getMetadata().getName()))
-                        .forEach(this::delete));
+                .ifPresent(backup ->
+                        expired(backups, backup.keep(), ObservedStateMapper.annotation(ensemble, Labels.FOUNDED))
+                                .stream()
+                                .filter(old -> !runs.contains(old.getMetadata().getName()))
+                                .forEach(this::delete));
     }
 
-    /** Returns the finished scheduled backups beyond the newest {@code keep} and the newest few failures. */
-    static List<EnsembleBackup> expired(Collection<EnsembleBackup> backups, int keep) {
-        return Stream.concat(beyond(backups, Phase.Completed, keep), beyond(backups, Phase.Failed, FAILURES_KEPT))
+    /**
+     * Returns the finished scheduled backups beyond the newest {@code keep} and the newest few failures. The files of
+     * other clusters are never pruned, so their records stay too.
+     */
+    static List<EnsembleBackup> expired(Collection<EnsembleBackup> backups, int keep, @Nullable String clusterId) {
+        List<EnsembleBackup> own = backups.stream()
+                .filter(backup -> backup.getStatus() != null
+                        && Objects.equals(backup.getStatus().clusterId(), clusterId))
+                .toList();
+        return Stream.concat(beyond(own, Phase.Completed, keep), beyond(backups, Phase.Failed, FAILURES_KEPT))
                 .toList();
     }
 

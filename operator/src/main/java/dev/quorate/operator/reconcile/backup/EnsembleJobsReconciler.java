@@ -1,6 +1,5 @@
 package dev.quorate.operator.reconcile.backup;
 
-import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.BackupSpec;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
@@ -9,13 +8,13 @@ import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.KubernetesApi;
 import dev.quorate.operator.desired.backup.BackupJobs;
-import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.meta.CommonMetadata;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.execute.ClusterApi;
 import dev.quorate.operator.execute.RestoreJob;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.reconcile.BackupHealth;
 import dev.quorate.operator.reconcile.Caches;
@@ -45,6 +44,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -133,26 +133,14 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
         var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid(), CommonMetadata.of(ensemble.getSpec()));
         var jobs = new BackupJobs(names, ensemble.getSpec(), toolsImage);
         reportAge(ensemble, names, context);
-        long epoch = RestoreRequest.recordedEpoch(ensemble.getMetadata().getAnnotations());
-        var restore = new RestoreJob(
-                new KubernetesApi(client, names.namespace()),
-                owner,
-                jobs,
-                access,
-                epoch,
-                message -> events.inform(
-                        ensemble, condition("Restored", Condition.Status.True, StatusReason.Restored, message), now()));
-        Optional<BackupSource> source = ensemble.getSpec().backupToRestore();
-        Optional<RestoreRequest> request = RestoreRequest.of(
-                ensemble.getSpec(),
-                owner,
-                Labels.annotation(ensemble, Labels.FOUNDED).orElse(null),
-                epoch);
-        boolean restores = source.isPresent()
-                || request.isPresent()
-                || context.getSecondaryResources(Job.class).stream()
-                        .anyMatch(job -> job.getMetadata().getName().equals(names.restoreJob()));
-        List<PersistentVolumeClaim> pvcs = restores ? restore.pvcs() : List.of();
+        var api = new KubernetesApi(client, names.namespace());
+        boolean requested = RestoreJob.isRequested(ensemble, owner);
+        boolean hasJob = context.getSecondaryResources(Job.class).stream()
+                .anyMatch(job -> job.getMetadata().getName().equals(names.restoreJob()));
+        List<PersistentVolumeClaim> pvcs =
+                requested || hasJob || ensemble.getSpec().backupToRestore().isPresent()
+                        ? api.list(PersistentVolumeClaim.class, Map.of(Labels.ENSEMBLE, owner.name()))
+                        : List.of();
         if (ignoredRestores.isNewlyIgnored(ensemble, pvcs)) {
             String message = "spec.bootstrap.fromBackup is ignored, because the ensemble already has PVCs. Remove the"
                     + " field. To replace the data with a backup, run kubectl quorate restore";
@@ -161,9 +149,20 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                     condition("Restored", Condition.Status.False, Problem.Reason.RestoreIgnored, message),
                     now());
         }
-        // The old members of spec.restore still serve, so their backups continue.
-        if (restores && restore.advance(request, pvcs, now()) && request.isEmpty()) {
-            return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(RESTORE_POLL);
+        if (requested
+                || hasJob
+                || pvcs.stream()
+                        .anyMatch(pvc -> Labels.annotation(pvc, Labels.RESTORE).isPresent())) {
+            try {
+                // The old members of spec.restore still serve, so their backups continue.
+                if (new RestoreJob(api, names, owner, toolsImage, access, pvcs, now())
+                                .advance(message -> onRestored(ensemble, message))
+                        && !requested) {
+                    return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(RESTORE_POLL);
+                }
+            } catch (StaleViewException e) {
+                return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(RESTORE_POLL);
+            }
         }
         boolean hasJobs = BackupSchedule.of(ensemble).isPresent()
                 || !context.getSecondaryResources(Job.class).isEmpty();
@@ -171,7 +170,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
         Optional<String> refusal = keepSchedule(new BackupSchedule(client, ensemble, owner, jobs, provenance), context);
         states.of(ensemble).backups().report(ensemble, context.getSecondaryResources(EnsembleBackup.class), refusal);
         if (refusal.isEmpty()) {
-            return provenance.known() && request.isEmpty()
+            return provenance.known() && !requested
                     ? UpdateControl.noUpdate()
                     : UpdateControl.<Ensemble>noUpdate().rescheduleAfter(SLOW_POLL);
         }
@@ -180,6 +179,10 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                 condition("BackupScheduled", Condition.Status.False, StatusReason.ScheduleRefused, refusal.get()),
                 now());
         return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(REFUSAL_RETRY);
+    }
+
+    private void onRestored(Ensemble ensemble, String message) {
+        events.inform(ensemble, condition("Restored", Condition.Status.True, StatusReason.Restored, message), now());
     }
 
     /** Returns why {@code spec.backup} is not in effect. */
@@ -212,6 +215,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                 names,
                 context.getSecondaryResources(EnsembleBackup.class),
                 scheduled.isPresent() ? Instant.parse(began.getMetadata().getCreationTimestamp()) : null,
+                Labels.restoredAt(ensemble).orElse(null),
                 scheduled
                         .filter(backup ->
                                 !Boolean.TRUE.equals(ensemble.getSpec().hibernated()))

@@ -64,7 +64,10 @@ class BackupReportingTest {
         var oldest = backup(1, Phase.Completed);
         var backups = List.of(oldest, backup(2, Phase.Completed), backup(3, Phase.Failed), backup(4, Phase.Running));
 
-        assertThat(BackupSchedule.expired(backups, 1)).containsExactly(oldest);
+        assertThat(BackupSchedule.expired(backups, 1, "present")).containsExactly(oldest);
+        assertThat(BackupSchedule.expired(backups, 1, "restored"))
+                .as("of a replaced cluster")
+                .isEmpty();
     }
 
     @Test
@@ -75,10 +78,15 @@ class BackupReportingTest {
         BackupMetrics metrics = new BackupMetrics(InstantSource.fixed(NOW), existing::contains).register(registry);
         Instant scheduled = NOW.minus(Duration.ofDays(1));
 
-        metrics.report(names, List.of(backup(3, Phase.Failed)), scheduled, Duration.ofHours(26));
+        metrics.report(names, List.of(backup(3, Phase.Failed)), scheduled, null, Duration.ofHours(26));
         assertThat(age(registry)).isEqualTo(86_400);
-        metrics.report(names, List.of(backup(10, Phase.Completed), backup(11, Phase.Failed)), scheduled, null);
+        metrics.report(names, List.of(backup(10, Phase.Completed), backup(11, Phase.Failed)), scheduled, null, null);
         assertThat(age(registry)).isEqualTo(7200);
+
+        metrics.report(names, List.of(backup(10, Phase.Completed)), scheduled, NOW.minusSeconds(5400), null);
+        assertThat(age(registry)).as("since a restore").isEqualTo(5400);
+        metrics.report(names, List.of(backup(11, Phase.Completed)), scheduled, NOW.minusSeconds(5400), null);
+        assertThat(age(registry)).isEqualTo(3600);
         existing.clear();
         assertThat(age(registry)).isNull();
     }
@@ -102,7 +110,7 @@ class BackupReportingTest {
         return Serialization.unmarshal("""
                 metadata: {name: b%d, generation: 1, creationTimestamp: %s, labels: {quorate.dev/scheduled: 'true'}}
                 spec: {ensemble: zk}
-                status: {phase: %s, takenAt: %s}
+                status: {phase: %s, takenAt: %s, clusterId: present}
                 """.formatted(hour, time, phase, time), EnsembleBackup.class);
     }
 
@@ -119,9 +127,9 @@ class BackupReportingTest {
                 "quorate_ensemble_backup_prune_failed", new String[] {"namespace", "ensemble"}, new String[] {"ns", "zk"
                 });
 
-        metrics.report(names, List.of(backup(9, Phase.Completed), unpruned, backup(11, Phase.Failed)), NOW, null);
+        metrics.report(names, List.of(backup(9, Phase.Completed), unpruned, backup(11, Phase.Failed)), NOW, null, null);
         assertThat(failed.get()).isEqualTo(1);
-        metrics.report(names, List.of(unpruned, backup(11, Phase.Completed)), NOW, null);
+        metrics.report(names, List.of(unpruned, backup(11, Phase.Completed)), NOW, null, null);
         assertThat(failed.get()).isEqualTo(0);
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.crds.EnsembleBackupStatus.Phase;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.ResourceSpec;
+import dev.quorate.crds.RestoreSpec;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.access.AccessPolicy;
 import dev.quorate.operator.act.KubernetesApi;
@@ -226,14 +227,22 @@ class JobStartTest {
         var backup = new BackupSource(
                 ensemble.getSpec().backupToRestore().orElseThrow().source(), "requested.qbk");
         PersistentVolumeClaim pvc = pvc("1", ", quorate.dev/restore: pending, quorate.dev/removed: staged", NOW);
-        var job = new RestoreJob(cluster(), OWNER, jobs(ensemble), access, 0x4000001, restored -> {});
+        ensemble.getMetadata().getAnnotations().put(Labels.EPOCH, Integer.toString(0x4000001));
 
-        job.advance(Optional.empty(), List.of(pvc), NOW);
-        job.advance(Optional.of(new RestoreRequest(backup, "another")), List.of(pvc), NOW);
-        assertThat(writes).isEmpty();
+        restore(ensemble, pvc);
+        ensemble.setSpec(ensemble.getSpec().toBuilder()
+                .restore(new RestoreSpec(backup, "cr", null))
+                .build());
+        restore(ensemble, pvc);
+        assertThat(writes).singleElement().asString().contains(Labels.RESTORE_REQUEST);
 
-        job.advance(Optional.of(new RestoreRequest(backup, "cr")), List.of(pvc), NOW);
-        assertThat(writes).singleElement().asString().contains("requested.qbk", "--after-zxid=0x400000100000000");
+        RestoreRequest.of(ensemble.getSpec(), OWNER, ensemble.getMetadata().getAnnotations())
+                .ifPresent(request -> pvc.getMetadata().getAnnotations().put(Labels.CLUSTER_ID, request.clusterId()));
+        restore(ensemble, pvc);
+        assertThat(writes)
+                .last()
+                .asString()
+                .contains("requested.qbk", "--after-zxid=0x400000100000000", "\"suspend\":true");
     }
 
     @Test
@@ -371,10 +380,13 @@ class JobStartTest {
     }
 
     private void restore(Ensemble ensemble) {
-        PersistentVolumeClaim pvc = pvc("1", ", quorate.dev/restore: earlier", NOW);
+        restore(ensemble, pvc("1", ", quorate.dev/restore: earlier", NOW));
+    }
+
+    private void restore(Ensemble ensemble, PersistentVolumeClaim pvc) {
+        objects.put("zk", Serialization.asJson(ensemble));
         objects.put("data-zk-1", Serialization.asJson(pvc));
-        new RestoreJob(cluster(), OWNER, jobs(ensemble), access, 0, restored -> {})
-                .advance(Optional.empty(), List.of(pvc), NOW);
+        new RestoreJob(cluster(), NAMES, OWNER, "tools", access, List.of(pvc), NOW).advance(restored -> {});
     }
 
     private KubernetesApi cluster() {

@@ -81,7 +81,7 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
         String folder = pod.folder() + SCHEDULED_FOLDER + members.subfolder();
         // The cluster id protects the backups of other ensembles, also of the one that this was restored from.
         Container prune = pod.container(
-                PRUNE, List.of(folder, "--keep=" + backup.keep(), "--cluster-id=" + members.clusterId(), "--yes"));
+                PRUNE, List.of(folder, "--keep=" + backup.keep(), clusterIdOption(members.clusterId()), "--yes"));
         JobSpec job = backupJob(pod, members, List.of(backupContainer(pod, folder, members, null), prune));
         return new CronJobBuilder()
                 .withNewMetadataLike(pod.metadata(names.backupSchedule()))
@@ -160,7 +160,7 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
                 pod.folder() + backup.file(),
                 "--data-dir=" + ServerConfig.DATA_DIRECTORY,
                 "--id=" + id,
-                "--cluster-id=" + identity.clusterId(),
+                clusterIdOption(identity.clusterId()),
                 "--member="
                         + ServerConfig.memberLine(names, id, true, ServiceTemplates.advertisesMembers(spec, false))
                                 .text(),
@@ -183,7 +183,14 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
                 .addToEnv(
                         new EnvVar("QUORATE_TENANT_CREDENTIALS", spec.tenants() == null ? "drop-issued" : "keep", null))
                 .build();
-        return job(pod, names.restoreJob(), owner, pod.job(List.of(container)));
+        JobSpec job = pod.job(List.of(container));
+        // Most volumes are provisioned where their first Pod runs.
+        job.getTemplate().getSpec().setAffinity(RestorePlacement.affinity(names, spec, id));
+        return job(pod, names.restoreJob(), owner, job);
+    }
+
+    public static String clusterIdOption(String clusterId) {
+        return "--cluster-id=" + clusterId;
     }
 
     private static Job job(ToolsPod pod, String name, OwnerReference owner, JobSpec spec) {
@@ -195,7 +202,7 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
                 .build();
     }
 
-    /** Returns the command after which a failed restore starts again. */
+    /** Returns the command after which a failed {@code spec.bootstrap} starts again. */
     public static String retryRestoreCommand(ResourceNames names) {
         return names.kubectl() + "delete job " + names.restoreJob();
     }

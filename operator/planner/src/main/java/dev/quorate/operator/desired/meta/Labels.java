@@ -3,6 +3,8 @@ package dev.quorate.operator.desired.meta;
 import dev.quorate.crds.EnsembleNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,8 +72,17 @@ public final class Labels {
      */
     public static final String STAGED = "staged";
 
-    /** Annotation on Ensembles: an epoch that members have reached after a recovery or a restore. */
+    /** Annotation on Ensembles and data PVCs: an epoch that members have reached after a recovery or a restore. */
     public static final String EPOCH = "quorate.dev/epoch";
+
+    /** Annotation on Ensembles: the start, the waits and the end of the latest {@code spec.restore}, as JSON. */
+    public static final String RESTORE_REQUEST = "quorate.dev/restore-request";
+
+    /** Annotation on Ensembles and data PVCs: the keys of the requests that must not run again, separated by commas. */
+    public static final String ENDED_RESTORES = "quorate.dev/ended-restores";
+
+    /** Annotation on Ensembles: when a restore has last replaced the data. */
+    public static final String RESTORED_AT = "quorate.dev/restored-at";
 
     /** Annotation on PVCs: the node on which the member's process may be running. */
     public static final String NODE = "quorate.dev/node";
@@ -267,6 +278,15 @@ public final class Labels {
     /** Whether the object has this value in {@link #FOUNDED}. */
     public static boolean isBootstrappedAs(HasMetadata object, String value) {
         return annotation(object, FOUNDED).filter(value::equals).isPresent();
+    }
+
+    /** Reads {@link #RESTORED_AT}. An edited value counts as none. */
+    public static Optional<Instant> restoredAt(HasMetadata ensemble) {
+        try {
+            return annotation(ensemble, RESTORED_AT).map(Instant::parse);
+        } catch (DateTimeParseException edited) {
+            return Optional.empty();
+        }
     }
 
     public static boolean isStaged(PersistentVolumeClaim pvc) {

@@ -75,7 +75,8 @@ public final class AntiAffinity {
                         : Stream.of(otherIds, narrowed(term, Labels.ENSEMBLE, "NotIn", List.of(names.ensemble())));
     }
 
-    private static PodAffinityTerm narrowed(PodAffinityTerm term, String key, String operator, List<String> values) {
+    /** Returns the term with one more requirement in its selector. */
+    public static PodAffinityTerm narrowed(PodAffinityTerm term, String key, String operator, List<String> values) {
         return new PodAffinityTermBuilder(term)
                 .editLabelSelector()
                 .addNewMatchExpression()

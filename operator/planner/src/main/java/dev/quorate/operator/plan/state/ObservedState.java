@@ -89,7 +89,8 @@ public record ObservedState(
      * The nodes of the members.
      *
      * @param zones the zone of each member whose Pod has a node in a known zone, by member id
-     * @param troubles what is wrong with the node of a member that is not Ready or is next to be evicted, by member id
+     * @param troubles what is wrong with the node of a member that is not Ready, is next to be evicted, or is being
+     *     restored, by member id
      * @param unfitForLeader the names of nodes that are cordoned or not Ready; only nodes in a zone that is preferred
      *     to the leader's are checked
      */

@@ -681,7 +681,8 @@ public sealed interface Step {
             String resourceVersion,
             @Nullable String logPvc,
             @Nullable String image,
-            List<String> oldPvcs)
+            List<String> oldPvcs,
+            Instant now)
             implements Action {
         @Override
         public Impact impact() {

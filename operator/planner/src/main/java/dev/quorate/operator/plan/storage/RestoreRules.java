@@ -3,6 +3,7 @@ package dev.quorate.operator.plan.storage;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.backup.BackupJobs;
+import dev.quorate.operator.desired.backup.RestoreHistory;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.Explanation;
@@ -14,7 +15,9 @@ import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,11 +39,16 @@ public final class RestoreRules {
                 : annotated(desired.pvc(id), Labels.RESTORED_FROM, "");
     }
 
-    /** Passes the record of the cluster's backup on to the PVC of a joining member. */
+    /** Passes the record of the cluster's backup, and its {@link RestoreHistory}, on to the PVC of a joining member. */
     public static PersistentVolumeClaim withOrigin(ObservedState observed, PersistentVolumeClaim pvc) {
-        return restoredFrom(observed)
-                .map(file -> annotated(pvc, Labels.RESTORED_FROM, file))
-                .orElse(pvc);
+        var inherited = new TreeMap<>(
+                RestoreHistory.merge(List.of(observed.planningInputs().annotations())));
+        restoredFrom(observed).ifPresent(file -> inherited.put(Labels.RESTORED_FROM, file));
+        return pvc.edit()
+                .editMetadata()
+                .addToAnnotations(inherited)
+                .endMetadata()
+                .build();
     }
 
     private static PersistentVolumeClaim annotated(PersistentVolumeClaim pvc, String key, String value) {

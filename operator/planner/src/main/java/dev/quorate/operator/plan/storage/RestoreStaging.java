@@ -43,10 +43,19 @@ public final class RestoreStaging {
     /** Returns the request, if both the Ensemble and its PVCs belong to the cluster that it names. */
     public static Optional<RestoreRequest> request(ObservedState observed) {
         String present = observed.ensemble().bootstrappedClusterId();
-        return RestoreRequest.of(observed.spec(), observed.owner(), present, recordedEpoch(observed))
+        return RestoreRequest.of(
+                        observed.spec(),
+                        observed.owner(),
+                        observed.planningInputs().annotations())
                 .filter(request -> IdentityResolver.of(observed).isPresent()
                         && observed.memberPvcs().stream()
                                 .allMatch(pvc -> clusterId(pvc).equals(present)));
+    }
+
+    /** Returns the request unless it has ended. */
+    public static Optional<RestoreRequest> openRequest(ObservedState observed) {
+        return request(observed)
+                .filter(request -> !request.hasEnded(observed.planningInputs().annotations()));
     }
 
     /** Reports a request for another cluster, unless the present one was restored from its file. */
@@ -77,7 +86,7 @@ public final class RestoreStaging {
         return staged.stream()
                 .filter(pvc -> isCommitted(observed, pvc))
                 .findFirst()
-                .or(() -> request(observed)
+                .or(() -> openRequest(observed)
                         .flatMap(request -> staged.stream()
                                 .filter(pvc -> isFor(observed, pvc, request))
                                 .findFirst()));
@@ -107,8 +116,11 @@ public final class RestoreStaging {
         return IdentityResolver.of(observed).map(identity -> Membership.of(observed, identity)).stream();
     }
 
-    /** Deletes a PVC whose request was changed or withdrawn. */
+    /** Deletes a PVC whose request was changed or withdrawn. After a request has ended, its failed Job keeps the PVC. */
     public static Optional<Step> discard(ObservedState observed) {
+        if (request(observed).isPresent() && openRequest(observed).isEmpty()) {
+            return Optional.empty();
+        }
         Optional<ClusterIdentity> wanted =
                 pvc(observed).map(pvc -> pvc.recorded().identity()).or(() -> nextIdentity(observed));
         Stream<ObservedPvc> data =
@@ -148,7 +160,7 @@ public final class RestoreStaging {
 
     /** The id is above all that are known or named. A log PVC that was already created for the request keeps its id. */
     private static Optional<ClusterIdentity> nextIdentity(ObservedState observed) {
-        return request(observed).map(request -> {
+        return openRequest(observed).map(request -> {
             Stream<Integer> logs = observed.planningInputs().logPvcs().values().stream()
                     .map(log ->
                             log.staged() && !log.terminating() && clusterId(log).equals(request.clusterId())
