@@ -89,10 +89,7 @@ groups:
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} will lose its quorum if one more voter fails
           description: Only a bare majority of the voters is in sync. Bring back the missing voters before any maintenance.
       - alert: QuorateElectionsRepeat
-        # Members of release 0.8.0 have only the count that includes hand-overs.
-        expr: >-
-          avg by (namespace, quorate_dev_ensemble) (increase(unplanned_elections{quorate_dev_ensemble!=""}[15m])
-          or increase(elections{quorate_dev_ensemble!=""}[15m])) > 3
+        expr: avg by (namespace, quorate_dev_ensemble) (increase(unplanned_elections{quorate_dev_ensemble!=""}[15m])) > 3
         labels:
           severity: warning
         annotations:

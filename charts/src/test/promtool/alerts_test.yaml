@@ -162,7 +162,7 @@ tests:
       - {series: 'synced_followers{namespace="a", pod="zk-2", quorate_dev_ensemble="zk"}', values: '0x60'}
       - {series: 'quorum_size{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '3x60'}
       - {series: 'quorum_size{namespace="a", pod="zk-2", quorate_dev_ensemble="zk"}', values: '3x60'}
-      - {series: 'elections{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '0+1x60'}
+      - {series: 'unplanned_elections{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '0+1x60'}
       - {series: 'fsynctime_sum{namespace="a", pod="zk-2", quorate_dev_ensemble="zk"}', values: '0+60000x60'}
       - {series: 'fsynctime_count{namespace="a", pod="zk-2", quorate_dev_ensemble="zk"}', values: '0+300x60'}
       - {series: 'quorate_operator_step_failures_total{namespace="ops", pod="op", rule="Bootstrap"}', values: '0+1x60'}

@@ -193,6 +193,12 @@ rules:
   - "create"
   - "update"
   - "patch"
+- apiGroups:
+  - ""
+  resources:
+  - "resourcequotas"
+  verbs:
+  - "list"
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "ClusterRole"

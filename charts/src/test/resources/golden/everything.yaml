@@ -583,7 +583,7 @@ spec:
         summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
           \ }} has frequent leader elections"
       expr: "avg by (namespace, quorate_dev_ensemble) (increase(unplanned_elections{quorate_dev_ensemble!=\"\
-        \"}[15m]) or increase(elections{quorate_dev_ensemble!=\"\"}[15m])) > 3"
+        \"}[15m])) > 3"
       labels:
         severity: "warning"
     - alert: "QuorateWritesRefused"
@@ -1116,6 +1116,12 @@ rules:
   - "create"
   - "update"
   - "patch"
+- apiGroups:
+  - ""
+  resources:
+  - "resourcequotas"
+  verbs:
+  - "list"
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "Role"
@@ -1385,6 +1391,12 @@ rules:
   - "create"
   - "update"
   - "patch"
+- apiGroups:
+  - ""
+  resources:
+  - "resourcequotas"
+  verbs:
+  - "list"
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "RoleBinding"

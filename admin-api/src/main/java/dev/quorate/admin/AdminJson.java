@@ -48,9 +48,6 @@ public final class AdminJson {
             .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
             .build();
 
-    /** The releases before {@link OldReleaseException#OLDEST_SUPPORTED}. */
-    private static final Pattern OLD_RELEASE = Pattern.compile("0\\.[1-7]\\.[-\\w]{1,32}");
-
     /** The fields that the status of every release has. */
     private record Sender(int id, String version) {}
 
@@ -106,9 +103,7 @@ public final class AdminJson {
             return readResponse(json, MemberStatus.class);
         } catch (MalformedBodyException e) {
             Sender sender = readResponse(json, Sender.class);
-            throw OLD_RELEASE.matcher(sender.version).matches()
-                    ? new OldReleaseException(sender.id, sender.version, e)
-                    : e;
+            throw Releases.isTooOld(sender.version) ? new OldReleaseException(sender.id, sender.version, e) : e;
         }
     }
 

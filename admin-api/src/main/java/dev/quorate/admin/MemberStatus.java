@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * @param divergence the members whose trees differ; null if none is known to
  * @param slowLinks the member's links that are slow or flapping
  * @param twins the twins that the member has refused in the last 30 s
- * @param dialFailures why the member gets no link to some peers; null before release 0.9.0
+ * @param dialFailures why the member gets no link to some peers
  * @param serverLines how the config file compares with the ensemble; null under the operator
  * @param shuttingDown true after SIGTERM, while the member still serves; otherwise absent
  * @param unusableFiles the secret and TLS files that the member cannot reload; absent if there is none
@@ -111,8 +111,7 @@ public record MemberStatus(
         @Opt List<SlowLink> slowLinks,
         @Opt List<Twin> twins,
 
-        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        List<DialFailure> dialFailures,
+        @Opt List<DialFailure> dialFailures,
 
         @MayBeNull @Nullable ServerLines serverLines,
 
@@ -185,16 +184,15 @@ public record MemberStatus(
      *
      * @param unapplied the ids of the lines that were added, changed or deleted without effect
      * @param separateTrees the ids of the listed servers that have another tree, so that this one refuses clients
-     * @param refused the ids of the unlisted servers that get no data from this member, or none on a new link; null before release 0.9.0
-     * @param refusedBy the ids of the members that send no data to this unlisted server; null before release 0.9.0
+     * @param refused the ids of the unlisted servers that get no data from this member, or none on a new link
+     * @param refusedBy the ids of the members that send no data to this unlisted server
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ServerLines(
             List<Line> listed,
             List<Integer> unapplied,
             List<Integer> separateTrees,
-            @MayBeAbsent @Nullable List<Integer> refused,
-            @MayBeAbsent @Nullable List<Integer> refusedBy) {
+            List<Integer> refused,
+            List<Integer> refusedBy) {
         /** @param address the text after {@code server.N=} */
         public record Line(int id, String address) {}
     }

@@ -36,7 +36,7 @@ public record MigrationStatus(
      * @param hardQuotas {@code enforceQuota}
      * @param sasl whether any SASL mechanism is configured
      * @param maxRequestBytes {@code jute.maxbuffer}
-     * @param requiredSchemes a client needs an identity in one of these; null if it needs none, and before 0.9.0
+     * @param requiredSchemes a client needs an identity in one of these; null if it needs none
      */
     public record Support(
             boolean ttlZnodes,

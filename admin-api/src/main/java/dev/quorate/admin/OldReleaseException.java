@@ -4,17 +4,14 @@ import java.util.Objects;
 
 /** A member's status lacks a required field, because its release is too old. The member may well be serving. */
 public final class OldReleaseException extends RuntimeException {
-    /** The oldest release that runs beside this one. */
-    public static final String OLDEST_SUPPORTED = "0.8.0";
-
     private final String release;
 
     OldReleaseException(int member, String release, Throwable cause) {
         super(
                 "Member " + member + " runs release " + release
                         + ", whose status this release cannot read. Do a rolling"
-                        + " upgrade to " + OLDEST_SUPPORTED + " first, with the tool or the operator of "
-                        + OLDEST_SUPPORTED + ". Or stop all members, and then start them on this release",
+                        + " upgrade to " + Releases.OLDEST_SUPPORTED + " first, with the tool or the operator of "
+                        + Releases.OLDEST_SUPPORTED + ". Or stop all members, and then start them on this release",
                 cause);
         this.release = release;
     }

@@ -1,6 +1,5 @@
 package dev.quorate.admin;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param tlsSessions the sessions that are connected to this member over TLS
  * @param client what the client ports have loaded; null if they use no TLS
  * @param quorum what the peer port and the admin port have loaded; null if they use no TLS
- * @param clientHandshakesFail whether a client's handshake has failed within {@link LimitStatus#RECENT_MS}; null before
- *     release 0.9.0
+ * @param clientHandshakesFail whether a client's handshake has failed within {@link LimitStatus#RECENT_MS}
  */
 public record TlsStatus(
         int secureClientPort,
@@ -30,8 +28,7 @@ public record TlsStatus(
         @MayBeNull @Nullable Loaded client,
         @MayBeNull @Nullable Loaded quorum,
 
-        @MayBeAbsent @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        Boolean clientHandshakesFail) {
+        boolean clientHandshakesFail) {
     public static final String PLAIN = "plain";
     public static final String BOTH = "both";
     public static final String TLS = "tls";

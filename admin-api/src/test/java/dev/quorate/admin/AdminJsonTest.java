@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the JSON of the records against the released format. */
 class AdminJsonTest {
-    static final String RELEASED_STATUS = RecordedStatus.of("0.8.0");
+    static final String RELEASED_STATUS = RecordedStatus.of("0.9.0");
 
     @Test
     void releasedStatusIsWrittenAsItWasRead() throws Exception {
@@ -36,11 +36,18 @@ class AdminJsonTest {
 
     @Test
     void oldReleaseIsRefusedOnlyIfItsStatusLacksAField() {
-        assertThatThrownBy(() -> readStatus(RecordedStatus.of("0.6.0")))
+        assertThatThrownBy(() -> readStatus(RecordedStatus.of("0.8.0")))
                 .isInstanceOf(OldReleaseException.class)
-                .hasMessageContainingAll("Member 1", "0.6.0", "0.8.0", "stop all members");
-        assertThat(readStatus(RELEASED_STATUS.replace("0.8.0", "0.7.0")).version())
+                .hasMessageContainingAll("Member 1", "0.8.0", "0.9.0", "stop all members");
+        assertThat(readStatus(RELEASED_STATUS.replace("0.9.0", "0.7.0")).version())
                 .isEqualTo("0.7.0");
+    }
+
+    @Test
+    void releasesAreOrderedByTheirNumbers() {
+        assertThat(List.of("0.8.0", "0.9.0", "0.9.1", "0.10.0", "1.0.0")).isSortedAccordingTo(Releases.ORDER);
+        assertThatThrownBy(() -> readStatus(RecordedStatus.of("0.8.0").replace("0.8.0", "0.10.0")))
+                .isInstanceOf(MalformedBodyException.class);
     }
 
     @Test

@@ -209,7 +209,7 @@ class AlertsTest {
                 .filter(query -> query.startsWith("label_values("))
                 .forEach(query ->
                         asked.add(query.substring("label_values(".length()).split("[{,]")[0]));
-        assertThat(asked).contains("quorate_ensemble_condition", "fsynctime_sum", "quorum_size", "elections");
+        assertThat(asked).contains("quorate_ensemble_condition", "fsynctime_sum", "quorum_size", "unplanned_elections");
         asked.removeIf(metric -> metric.matches("(jvm|process)_.*"));
         assertThat(known).containsAll(asked);
     }

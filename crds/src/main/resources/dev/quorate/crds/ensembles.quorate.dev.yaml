@@ -1860,6 +1860,11 @@ spec:
                       \ The request is ignored for any other cluster. A restore gives\
                       \ the ensemble a new cluster id, so the request acts only once."
                     type: "string"
+                  requestedAt:
+                    description: "When you asked, such as 2026-03-01T12:00:00Z. It\
+                      \ only tells requests apart: a request that has ended never\
+                      \ runs again, so change this value for another try."
+                    type: "string"
                 required:
                 - "fromBackup"
                 - "replacesClusterId"

@@ -85,6 +85,10 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [get, list, create, update, patch]
+  # A restore stops the old members only if the quotas admit the new PVCs. Without this, it does not check them.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   # Needed only for leader election among operator replicas (QUORATE_LEASE).
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

@@ -86,12 +86,9 @@ public record Vitals(
     }
 
     private static List<Integer> unlistedServers(int id, MemberStatus.ServerLines lines) {
-        if (lines.refusedBy() != null && !lines.refusedBy().isEmpty()) {
-            return List.of(id);
-        }
-        return lines.refused() == null
-                ? List.of()
-                : lines.refused().stream().limit(MAX_MEMBERS).toList();
+        return lines.refusedBy().isEmpty()
+                ? lines.refused().stream().limit(MAX_MEMBERS).toList()
+                : List.of(id);
     }
 
     private static List<MemberStatus.Twin> twins(MemberStatus status) {
@@ -102,7 +99,7 @@ public record Vitals(
     }
 
     private static List<MemberStatus.DialFailure> dialFailures(MemberStatus status) {
-        return status.dialFailures() == null || status.leader() != 0
+        return status.leader() != 0
                 ? List.of()
                 : status.dialFailures().stream()
                         .limit(MAX_MEMBERS)

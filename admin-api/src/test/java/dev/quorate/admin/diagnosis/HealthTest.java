@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the diagnosis on statuses as members send them. */
 class HealthTest {
     /** A later field overrides an earlier one of the same name. */
-    private static final String STATUS = RecordedStatus.of("0.8.0")
+    private static final String STATUS = RecordedStatus.of("0.9.0")
             .replace("\"settings\":", "\"level\":LEVEL,\"role\":\"follower\",\"voters\":[1,2,3],MORE\"settings\":");
 
     private static final Response SERVING = answer(3, "");

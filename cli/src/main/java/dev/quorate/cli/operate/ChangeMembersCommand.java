@@ -145,7 +145,7 @@ public final class ChangeMembersCommand extends MembersCommand {
         var ids = new ArrayList<Integer>();
         status.learners().forEach(learner -> ids.add(learner.id()));
         var lines = status.serverLines();
-        if (lines != null && lines.refused() != null) {
+        if (lines != null) {
             ids.addAll(lines.refused());
         }
         return ids;

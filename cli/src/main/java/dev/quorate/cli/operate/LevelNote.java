@@ -49,6 +49,6 @@ final class LevelNote {
                     + " could join this single member. Add such servers first, or run 'quorate level --raise "
                     + (leader.level() + 1) + "'.";
         }
-        return "A leader of release 0.9.0 or later raises it as soon as no reconfig is in progress.";
+        return "The leader raises it as soon as no reconfig is in progress.";
     }
 }

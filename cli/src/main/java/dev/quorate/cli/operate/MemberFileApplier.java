@@ -162,7 +162,7 @@ final class MemberFileApplier {
         var lines = status.serverLines();
         return status.role() != MemberStatus.Role.LEADER
                 || member.id() == status.id()
-                || (lines != null && lines.refused() != null && lines.refused().contains(member.id()))
+                || (lines != null && lines.refused().contains(member.id()))
                 || status.learners().stream().anyMatch(learner -> learner.id() == member.id() && learner.inSync());
     }
 

@@ -16,12 +16,12 @@ class OldReleaseTest {
     @ParameterizedTest
     @ValueSource(strings = {"status", "level"})
     void memberIsRefusedWithTheWayOut(String command) throws IOException {
-        byte[] status = RecordedStatus.of("0.6.0").getBytes(UTF_8);
+        byte[] status = RecordedStatus.of("0.8.0").getBytes(UTF_8);
         try (var member = new StubHttpServer()) {
             member.on("/v1/status", request -> StubHttpServer.respond(request, 200, status));
 
             assertThat(new Cli().fails(ExitCode.CONFLICT, command, "--endpoints", member.url()))
-                    .contains("Member 1 runs release 0.6.0", "rolling upgrade to 0.8.0", "stop all members");
+                    .contains("Member 1 runs release 0.8.0", "rolling upgrade to 0.9.0", "stop all members");
         }
     }
 }

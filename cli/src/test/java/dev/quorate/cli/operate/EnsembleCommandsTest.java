@@ -203,7 +203,7 @@ class EnsembleCommandsTest {
 
     /** Edits the status of a single leader at level 1 that nothing holds back. */
     private static void assertExplainsOtherCauses(String status) {
-        assertThat(levelNote(status)).contains("A leader of release 0.9.0 or later raises it");
+        assertThat(levelNote(status)).contains("raises it as soon as no reconfig");
         assertThat(levelNote(status.replace("\"phase\":\"none\"", "\"phase\":\"fenced\"")))
                 .contains("when the migration has ended");
         assertThat(levelNote(status.replace("\"members\":[{\"id\":1", "\"members\":[{\"id\":2")))

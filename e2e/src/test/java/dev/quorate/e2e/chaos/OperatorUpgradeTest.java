@@ -10,7 +10,9 @@ import dev.quorate.localcluster.Cluster;
 import dev.quorate.operator.desired.meta.Labels;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,25 +38,17 @@ class OperatorUpgradeTest {
             create(cluster, serverImage(cluster, release));
             ensemble.start(3, CLIENTS);
             var before = ensemble.uids();
+            var policies = policies(cluster);
             ensemble.scenario("the chart upgraded from " + release.version(), () -> {
                 cluster.upgradeOperator();
                 ensemble.change("{\"readyTimeoutSeconds\":301}"); // Affects no member.
                 ensemble.awaitSettled(3);
             });
             assertThat(ensemble.uids()).isEqualTo(before);
-            assertThat(cluster.client()
-                            .network()
-                            .v1()
-                            .networkPolicies()
-                            .inNamespace(cluster.namespace())
-                            .withLabel(Labels.ENSEMBLE)
-                            .list()
-                            .getItems())
-                    .as("policies that would cut off clients")
-                    .isEmpty();
-            assertThat(Labels.annotation(ensemble.resource().require(), Labels.CLIENT_NAMESPACES))
-                    .as("the annotation with which PodPorts lifts such a policy")
-                    .isEmpty();
+            assertThat(policies(cluster))
+                    .as("policies that could cut off clients")
+                    .isEqualTo(policies);
+
             ensemble.scenario("the image and the empty template removed from the spec", () -> {
                 ensemble.change("{\"image\":null,\"podTemplate\":null}");
                 ensemble.awaitSettled(3);
@@ -81,21 +75,33 @@ class OperatorUpgradeTest {
         }
     }
 
-    /** The last release knows no default for TLS, and switches it off in rolling updates. */
     @Test
-    void rollbackKeepsTheQuorumOfANewEnsemble(@TempDir Path folder) throws Exception {
+    void rollbackKeepsTheMembersAndTheTlsOfANewEnsemble(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder);
                 var ensemble = new LoadedEnsemble(cluster, "zk")) {
             cluster.startOperator();
             ensemble.createWithoutSleep(3);
             ensemble.start(3, CLIENTS);
             assertThat(ensemble.status().tls()).isNotNull();
-            ensemble.scenario("the chart rolled back", () -> {
-                rollBack(cluster, ensemble);
-                ensemble.awaitStatus(status -> status.tls() == null && ensemble.isSettled(status, 3));
-            });
+            var before = ensemble.uids();
+            ensemble.scenario("the chart rolled back", () -> rollBack(cluster, ensemble));
+            assertThat(ensemble.status().tls()).isNotNull();
+            assertThat(ensemble.uids()).isEqualTo(before);
             ensemble.finish();
         }
+    }
+
+    private static List<String> policies(Cluster cluster) {
+        return cluster
+                .client()
+                .resources(NetworkPolicy.class)
+                .inNamespace(cluster.namespace())
+                .withLabel(Labels.ENSEMBLE)
+                .list()
+                .getItems()
+                .stream()
+                .map(policy -> policy.getMetadata().getName())
+                .toList();
     }
 
     private static void rollBack(Cluster cluster, LoadedEnsemble ensemble) {

@@ -11,6 +11,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.PvcStorage;
 import dev.quorate.crds.RestoreSpec;
 import dev.quorate.e2e.CliRun;
+import dev.quorate.e2e.RestoreResults;
 import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
@@ -22,8 +23,6 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,7 +83,7 @@ class TenantRestoreTest {
         assertThat(current).isNotEqualTo(leaked);
 
         String clusterId = Objects.requireNonNull(ensemble.status().clusterId());
-        ensemble.change(Serialization.asJson(Map.of("restore", new RestoreSpec(BACKUP, clusterId))));
+        ensemble.change(Serialization.asJson(Map.of("restore", new RestoreSpec(BACKUP, clusterId, null))));
         String restored = runRestoreJob("zk");
 
         assertThat(awaitEvent("zk")).contains("billing (1 password), " + user + " (x509:CN=shop).");
@@ -141,9 +140,7 @@ class TenantRestoreTest {
                 .toArray();
         CliRun.of(job.getEnv().stream().collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue)), arguments)
                 .assertExit(ExitCode.OK);
-        String done = "{\"metadata\": {\"annotations\": {\"%s\": null, \"%s\": \"%s\"}}}"
-                .formatted(Labels.RESTORE, Labels.RESTORED_FROM, BACKUP.file());
-        cluster.client().resource(pvc).patch(PatchContext.of(PatchType.JSON_MERGE), done);
+        RestoreResults.recordSuccess(cluster.client(), pvc, BACKUP.file());
         return name + "-" + identity.initialMembers().getFirst();
     }
 

@@ -3,12 +3,9 @@ package dev.quorate.e2e.failpoint;
 import dev.quorate.admin.RecentDigests;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.crds.EnsembleNames;
-import dev.quorate.e2e.rig.Ensemble;
+import dev.quorate.e2e.RestoreResults;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.backup.RestoreRecord;
-import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.meta.Labels;
-import dev.quorate.operator.desired.meta.Owner;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
@@ -219,24 +216,7 @@ final class ModelKubelet implements AutoCloseable {
     private void restore(PersistentVolumeClaim pvc) {
         if (Labels.isStaged(pvc) && Labels.annotation(pvc, Labels.RESTORE).isPresent()) {
             restoredPvcUids.add(pvc.getMetadata().getUid());
-            client.resources(Ensemble.class)
-                    .withName(pvc.getMetadata().getLabels().get(Labels.ENSEMBLE))
-                    .edit(ensemble -> {
-                        Map<String, String> annotations = ensemble.getMetadata().getAnnotations();
-                        RestoreRequest.of(ensemble.getSpec(), new Owner("", ""), annotations)
-                                .ifPresent(request -> annotations.put(
-                                        Labels.RESTORE_REQUEST,
-                                        RestoreRecord.start(request, Instant.now())
-                                                .text()));
-                        return ensemble;
-                    });
-            client.resource(new PersistentVolumeClaimBuilder(pvc)
-                            .editMetadata()
-                            .removeFromAnnotations(Labels.RESTORE)
-                            .addToAnnotations(Labels.RESTORED_FROM, BACKUP)
-                            .endMetadata()
-                            .build())
-                    .update();
+            RestoreResults.recordSuccess(client, pvc, BACKUP);
         }
     }
 

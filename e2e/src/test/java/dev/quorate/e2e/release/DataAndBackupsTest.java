@@ -147,9 +147,13 @@ class DataAndBackupsTest {
             MemberProcess member = source.member(1);
             JsonNode stored = copyData(fixture, source);
             member.start();
-            await().atMost(LIMIT)
-                    .untilAsserted(
-                            () -> ReleasedDataTest.assertSameFields(member, stored, "inSync", "level", "digest"));
+            // The leader raises a lower feature level, which changes the digest.
+            String[] fields =
+                    stored.get("level").asInt() == 3 ? new String[] {"inSync", "digest"} : new String[] {"inSync"};
+            await().atMost(LIMIT).untilAsserted(() -> {
+                ReleasedDataTest.assertSameFields(member, stored, fields);
+                assertThat(member.assertStatus().level()).isEqualTo(3);
+            });
             String endpoint = member.adminAddress().getAuthority();
             Path token = folder.resolve("token");
             Path key = Files.copy(fixture.getPath("backup.key"), folder.resolve("key"));

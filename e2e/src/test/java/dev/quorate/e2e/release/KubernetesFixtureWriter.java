@@ -17,11 +17,13 @@ import dev.quorate.e2e.Rollout;
 import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.localcluster.kubelet.Kubelet;
 import dev.quorate.operator.desired.config.Credentials;
+import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.Folders;
 import dev.quorate.testkit.Jvm;
 import dev.quorate.testkit.Tether;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -48,7 +50,8 @@ import org.awaitility.core.ConditionFactory;
 /**
  * Writes a fixture for {@link KubernetesObjectsTest}: the objects that a release's operator leaves on the imitation of
  * Kubernetes, and the volumes of the Ensemble {@code custom}. That has replaced its member once, and has a tenant, a
- * rollout and a finished backup. The Ensemble {@code plain} has only defaults.
+ * rollout and a finished backup. The Ensemble {@code plain} has only defaults. The Ensemble {@code restored} came from
+ * that backup, and its second restore has failed.
  */
 final class KubernetesFixtureWriter {
     /** The only Pod of the Ensemble {@code custom}. */
@@ -98,7 +101,7 @@ final class KubernetesFixtureWriter {
             if (!OMITTED.contains(kind) && !name.endsWith(".quorate.dev")) {
                 kept.add(object);
             }
-            if (kind.equals("PersistentVolumeClaim") && name.endsWith(MEMBER)) {
+            if (kind.equals("PersistentVolumeClaim") && (name.endsWith(MEMBER) || name.equals("data-restored-2"))) {
                 String volume = "claims/" + object.at("/spec/volumeName").asText();
                 Files.createDirectories(zip.getPath("claims"));
                 Folders.copy(work.resolve(volume), zip.getPath(volume));
@@ -228,6 +231,86 @@ final class KubernetesFixtureWriter {
                 spec: {image: '%s'}
                 """.formatted(image)).create();
         awaitSettled(client, "plain");
+        restoreTwice(image);
+    }
+
+    private void restoreTwice(String image) throws Exception {
+        client.resource("""
+        apiVersion: quorate.dev/v1alpha1
+        kind: Ensemble
+        metadata: {name: restored}
+        spec: {image: '%s', replicas: 1, tls: {admin: Disabled, certificateValidityDays: 3650, caValidityDays: 7300}}
+        """.formatted(image)).create();
+        awaitSettled(client, "restored");
+
+        Job job = requestRestore("manual.qbk");
+        // Any Pod that mounts the PVC gets it a volume.
+        var consumer = client.resource(new PodBuilder()
+                .withNewMetadata()
+                .withName("consumer")
+                .endMetadata()
+                .withSpec(job.getSpec().getTemplate().getSpec())
+                .build());
+        consumer.create();
+        String volume = eventually()
+                .until(
+                        () -> client.persistentVolumeClaims()
+                                .withName("data-restored-2")
+                                .require()
+                                .getSpec()
+                                .getVolumeName(),
+                        Objects::nonNull);
+        consumer.withGracePeriod(0).delete();
+        DataAndBackupsTest.runOf(
+                release,
+                job.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs().stream()
+                        .filter(argument -> !argument.startsWith("--result-file"))
+                        .map(argument -> argument.replace("/backups", work.toString())
+                                .replace("=/data", "=" + work.resolve("claims/" + volume)))
+                        .toArray());
+        finish(job, "Complete");
+        eventually()
+                .until(() -> Labels.annotation(
+                                client.resources(Ensemble.class)
+                                        .withName("restored")
+                                        .require(),
+                                Labels.EPOCH)
+                        .isPresent());
+        awaitSettled(client, "restored");
+
+        finish(requestRestore("missing.qbk"), "Failed");
+        eventually().until(() -> readyCondition(client, "restored").reason().equals("RestoreFailed"));
+    }
+
+    private Job requestRestore(String file) {
+        var ensemble = client.resources(Ensemble.class).withName("restored");
+        ensemble.patch(PatchContext.of(PatchType.JSON_MERGE), """
+        {"spec": {"restore": {"replacesClusterId": "%s",
+          "fromBackup": {"file": "%s", "source": {"pvc": {"claimName": "backups"}}}}}}
+        """.formatted(
+                        ensemble.require().getStatus().clusterId(), file));
+        return eventually()
+                .until(
+                        client.batch().v1().jobs().withName("restored-restore")::get,
+                        job -> job != null && job.toString().contains(file));
+    }
+
+    private void finish(Job job, String condition) {
+        client.resource(job)
+                .editStatus(running -> new JobBuilder(running)
+                        .withNewStatus()
+                        .addNewCondition()
+                        .withType(condition)
+                        .withStatus("True")
+                        .withMessage(condition)
+                        .endCondition()
+                        .endStatus()
+                        .build());
+    }
+
+    static Condition readyCondition(KubernetesClient client, String name) {
+        return Conditions.get(
+                client.resources(Ensemble.class).withName(name).require().getStatus(), "Ready");
     }
 
     private void addTenant() throws Exception {
@@ -285,15 +368,7 @@ final class KubernetesFixtureWriter {
                 .put("exitCode", 0)
                 .put("message", result.substring(result.indexOf('{')).replace(work.toString(), "/backups"));
         client.resource(pod).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), status.toString());
-        client.resource(job)
-                .editStatus(running -> new JobBuilder(running)
-                        .withNewStatus()
-                        .addNewCondition()
-                        .withType("Complete")
-                        .withStatus("True")
-                        .endCondition()
-                        .endStatus()
-                        .build());
+        finish(job, "Complete");
         eventually()
                 .until(
                         client.resources(EnsembleBackup.class).withName("manual")::require,

@@ -172,7 +172,14 @@ class KubernetesObjectsTest {
                                     backup -> Labels.annotation(backup, Labels.RESULT)
                                             .isPresent());
                 }
+                if (stored.stream().anyMatch(object -> name(object).equals("restored"))) {
+                    eventually()
+                            .until(() -> KubernetesFixtureWriter.readyCondition(client, "restored")
+                                    .message()
+                                    .contains("has ended"));
+                }
                 KubernetesFixtureWriter.awaitSettled(client, "custom");
+
                 assertNothingIsReplaced(client, objects);
                 try (ZooKeeper session = SampleData.connect(KubernetesFixtureWriter.host(client) + ":2181")) {
                     assertThat(SampleData.dump(session, "/sample"))

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades an ensemble that runs the last release at feature level 1. */
+/** Starts the last release beside this build on data of feature level 1, and rolls back. */
 @EnabledIfSystemProperty(named = Release.PROPERTY, matches = ".+", disabledReason = "see .ci/build-releases")
 class LowLevelUpgradeTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -36,25 +36,18 @@ class LowLevelUpgradeTest {
     private final Release release = Release.last();
 
     @Test
-    void upgradeRaisesTheLevelAndTheRollbackKeepsEverySession() throws Exception {
+    void levelRisesAndTheRollbackKeepsEverySession() throws Exception {
         try (var ensemble = prepare(3);
                 var clients = new HistoryClients()) {
+            ensemble.member(3).runFrom(EnsembleProcesses.ownClassPath());
+            ensemble.member(2).runFrom(EnsembleProcesses.ownClassPath());
             startAtLevelOne(ensemble);
             List<InetSocketAddress> addresses = ensemble.members().stream()
                     .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort()))
                     .toList();
             clients.start(4, () -> addresses, 1);
             awaitWrites(clients);
-            awaitLevel(ensemble, 1);
-
-            MemberProcess oldLeader = ensemble.awaitLeader(LIMIT);
-            for (MemberProcess follower : ensemble.others(oldLeader)) {
-                restart(follower, EnsembleProcesses.ownClassPath(), ensemble, clients);
-            }
-            // This build takes over, and raises the level while the last release follows it.
-            restart(oldLeader, release.serverClassPath(), ensemble, clients);
             awaitLevel(ensemble, 3);
-            restart(oldLeader, EnsembleProcesses.ownClassPath(), ensemble, clients);
 
             for (MemberProcess member : ensemble.members()) {
                 restart(member, release.serverClassPath(), ensemble, clients);
@@ -69,25 +62,6 @@ class LowLevelUpgradeTest {
                                     .map(status -> status.appliedZxid() + " " + status.digest())
                                     .distinct())
                             .hasSize(1));
-        }
-    }
-
-    @Test
-    void toolRaisesTheLevelUnderALeaderThatDoesNot() throws Exception {
-        try (var ensemble = prepare(1)) {
-            startAtLevelOne(ensemble);
-            var environment = Map.of(
-                    "QUORATE_ENDPOINTS",
-                    ensemble.member(1).adminAddress().getAuthority(),
-                    "QUORATE_TOKEN",
-                    SampleTenants.TOKEN,
-                    "QUORATE_TIMEOUT",
-                    "60s");
-
-            assertThat(CliRun.of(environment, "status").assertExit(ExitCode.OK))
-                    .contains("The feature level is 1. A leader of release 0.9.0 or later raises it");
-            CliRun.of(environment, "level", "--raise", 2, "--yes").assertExit(ExitCode.OK);
-            awaitLevel(ensemble, 2);
         }
     }
 

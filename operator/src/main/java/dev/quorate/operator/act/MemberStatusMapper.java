@@ -69,7 +69,7 @@ public final class MemberStatusMapper {
             case SLOW_DISK -> status.diskSlow();
             case SLOW_LINKS -> needsSlowLink(status);
             case REFUSES_WRITES -> status.writesRefused();
-            case CLIENT_HANDSHAKES_FAIL -> Boolean.TRUE.equals(status.tls().clientHandshakesFail());
+            case CLIENT_HANDSHAKES_FAIL -> status.tls().clientHandshakesFail();
         });
         return new MemberReport(
                 atMs,

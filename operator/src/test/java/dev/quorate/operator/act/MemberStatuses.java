@@ -16,12 +16,12 @@ public final class MemberStatuses {
             "digest":"0","diskUsableBytes":0,"diskShort":false,"writesRefused":false,
             "commit":null,"stayOutCode":null,"treeSize":{"bytes":0,"limitBytes":0,"full":false},"peerKeyIds":[],
             "tls":{"secureClientPort":0,"clientPort":"plain","peerPort":"plain","adminPort":"plain",
-            "dialsWithTls":false,"plainSessions":0,"tlsSessions":0,"client":null,"quorum":null},
+            "dialsWithTls":false,"plainSessions":0,"tlsSessions":0,"client":null,"quorum":null,"clientHandshakesFail":false},
             "heap":{"usedBytes":0,"maxBytes":0},"zone":"","diskSlow":false,"handedOverEpoch":0,"limits":[],
             "memoryBudget":{"containerBytes":0,"treeBytes":0,"watchBytes":0,"outstandingBytes":0,"unreadBytes":0},
             "migration":{"phase":"none","attempt":"0x0","batches":0,"sourceZxid":"0x0","empty":true,
             "contentDigest":"0x0","sessionsNotExportable":0},"divergence":null,"slowLinks":[],"twins":[],
-            "serverLines":null,"settings":{}}""";
+            "dialFailures":[],"serverLines":null,"settings":{}}""";
 
     private MemberStatuses() {}
 

@@ -252,7 +252,7 @@ class MemberPollerTest {
     @Test
     void statusOfAnOldReleaseIsRefusedInTheEnsemblesStatus() {
         poller.track(ENSEMBLE, pods(), false);
-        members.forEach(member -> member.reply = RecordedStatus.of("0.6.0"));
+        members.forEach(member -> member.reply = RecordedStatus.of("0.8.0"));
         await().atMost(LIMIT)
                 .until(() -> pods().stream()
                         .allMatch(pod -> poller.withInvalidReply(ENSEMBLE, pod).runsOldRelease()));
@@ -267,14 +267,14 @@ class MemberPollerTest {
         EnsembleStatus status = StatusWriter.status(
                 observed, new Decision(RuleName.DONE, new Step.Done()), Optional.empty(), null, 1, Instant.EPOCH, null);
 
-        assertThat(status.version()).isEqualTo("0.6.0");
+        assertThat(status.version()).isEqualTo("0.8.0");
         assertThat(status.problems())
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.message())
                         .contains(
-                                "zk-2 runs release 0.6.0",
-                                "rolling upgrade to 0.8.0",
-                                "operator of 0.8.0",
+                                "zk-2 runs release 0.8.0",
+                                "rolling upgrade to 0.9.0",
+                                "operator of 0.9.0",
                                 "stop all members"));
         assertThat(status.conditions())
                 .map(condition -> condition.type() + " " + condition.status() + " " + condition.reason())

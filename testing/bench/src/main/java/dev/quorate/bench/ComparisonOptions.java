@@ -136,7 +136,7 @@ final class ComparisonOptions {
         Path nested = directory.resolve("ensemble");
         List<String> jars = SideOptions.jars(Files.isDirectory(nested) ? nested : directory);
         if (jars.isEmpty()) {
-            throw usage.apply("A build is a version such as 0.8.0, 'this', or a directory with the server's jars, but "
+            throw usage.apply("A build is a version such as 0.9.0, 'this', or a directory with the server's jars, but "
                     + directory + " has none.");
         }
         Path tar = directory.resolve("ensemble.tar");

@@ -9,7 +9,7 @@ import java.util.Objects;
 public final class RecordedStatus {
     private RecordedStatus() {}
 
-    /** @param release 0.6.0 or 0.8.0 */
+    /** @param release 0.8.0 or 0.9.0 */
     public static String of(String release) {
         try (var in = RecordedStatus.class.getResourceAsStream("status-" + release + ".json")) {
             return new String(Objects.requireNonNull(in, release).readAllBytes(), StandardCharsets.UTF_8).strip();

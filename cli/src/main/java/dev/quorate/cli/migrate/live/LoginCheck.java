@@ -29,8 +29,7 @@ record LoginCheck(LoginRequirement configured, SourceEnsemble zooKeeper, OpenDat
         for (Admin.Member member : members) {
             if (source.exceeds(requirement(member))) {
                 openData.require("Nothing was changed. " + LoginRequirement.OF_ZOOKEEPER + ", but member "
-                        + member.status().id() + " does not report that it does. Require the login on every member."
-                        + " Members before 0.9.0 cannot report it");
+                        + member.status().id() + " does not report that it does. Require the login on every member");
             }
         }
     }

@@ -69,7 +69,7 @@ public interface Transport {
      * quorum.
      *
      * @param version the version of that configuration
-     * @param voterDisks the incarnation of each voter, by id; empty for a config file, and from release 0.8.0
+     * @param voterDisks the incarnation of each voter, by id; empty for a config file
      */
     record Directory(long version, List<PeerAddress> members, Map<Integer, Long> voterDisks) {
         public static final Directory EMPTY = new Directory(0, List.of());

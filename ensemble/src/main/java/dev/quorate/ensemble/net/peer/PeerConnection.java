@@ -350,7 +350,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
         send(FrameKind.DURABLE_ZXID, Unpooled.copyLong(zxid).array());
     }
 
-    /** Sends a REFUSAL without a reason, which 0.8.0 ignores on a link. Runs on the loop. */
+    /** Sends a REFUSAL without a reason. Runs on the loop. */
     void announceRefusal() {
         send(FrameKind.REFUSAL, new byte[0]);
     }

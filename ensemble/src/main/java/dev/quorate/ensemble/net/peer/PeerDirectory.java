@@ -26,7 +26,7 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> observed) {
 
     /**
      * Writes the version, the members (count, then id, port and host), the observed addresses (count, then id and
-     * address) and, if there are any, the voters' disks (count, then id and incarnation). Release 0.8.0 ignores the last.
+     * address) and, if there are any, the voters' disks (count, then id and incarnation).
      */
     byte[] encode() {
         var out = Unpooled.buffer();

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.peer;
 
+import dev.quorate.admin.Releases;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.port.TreeInquiries.TreeInfo;
@@ -49,7 +50,8 @@ public record PeerHello(
         OldReleaseException(int id, String release) {
             super("member " + MemberIds.number(id) + " runs "
                     + (release.isEmpty() ? "a release before 0.4.0" : "release " + LogText.quote(release))
-                    + ", which is too old to run beside this release. Upgrade all members to 0.8.0 first, one at a"
+                    + ", which is too old to run beside this release. Upgrade all members to "
+                    + Releases.OLDEST_SUPPORTED + " first, one at a"
                     + " time. Or stop all members, and start all on the new release");
         }
     }

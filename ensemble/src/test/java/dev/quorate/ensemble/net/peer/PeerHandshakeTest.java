@@ -36,7 +36,7 @@ class PeerHandshakeTest {
         var refused = (HandshakeAction.Refused) actions.getFirst();
         assertThat(refused.cause()).isEqualTo(Cause.OLD_RELEASE);
         assertThat(refused.reason())
-                .contains("member 2 runs release \"0.6.0\"", "Upgrade all members to 0.8.0 first", "stop all members");
+                .contains("member 2 runs release \"0.6.0\"", "Upgrade all members to 0.9.0 first", "stop all members");
         var sent = (HandshakeAction.Send) actions.get(1);
         assertThat(sent.kind()).isEqualTo(FrameKind.REFUSAL);
         assertThat(sent.body()).asString(UTF_8).isEqualTo(refused.reason());

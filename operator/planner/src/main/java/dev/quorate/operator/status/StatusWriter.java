@@ -1,5 +1,6 @@
 package dev.quorate.operator.status;
 
+import dev.quorate.admin.Releases;
 import dev.quorate.admin.diagnosis.Health;
 import dev.quorate.crds.BindingStatus;
 import dev.quorate.crds.Condition;
@@ -171,7 +172,7 @@ public record StatusWriter(
                                 .filter(ObservedPod::runsOldRelease)
                                 .flatMap(pod -> Stream.ofNullable(pod.status().oldRelease())))
                 .distinct()
-                .sorted()
+                .sorted(Releases.ORDER)
                 .collect(Collectors.joining(", "));
         return versions.isEmpty() ? null : versions;
     }

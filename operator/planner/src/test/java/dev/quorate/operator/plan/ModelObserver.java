@@ -195,7 +195,7 @@ final class ModelObserver {
                 trouble == null ? null : Explanation.of(trouble),
                 null,
                 null,
-                isUnreadable(id) ? "0.6.0" : null);
+                isUnreadable(id) ? "0.8.0" : null);
         var labels = new ObservedPod.MemberLabels(member.voterLabel(), null);
         return new ObservedPod(id, ClusterModel.NAMES.pod(id), member.uid, member.node, flags, origin, status, labels);
     }

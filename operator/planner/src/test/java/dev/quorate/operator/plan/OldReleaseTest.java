@@ -29,7 +29,7 @@ class OldReleaseTest {
                 .allMatch(step -> step instanceof Step.Wait || step instanceof Step.ApplyObjects);
         assertThat(podUids()).isEqualTo(pods);
         assertThat(Diagnosis.of(cluster.observe()).getFirst().message())
-                .contains("zk-1 runs release 0.6.0", "zk-3 runs release 0.6.0", "operator of 0.8.0", "spec.hibernated");
+                .contains("zk-1 runs release 0.8.0", "zk-3 runs release 0.8.0", "operator of 0.9.0", "spec.hibernated");
     }
 
     @Test

@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan.rollout;
 
-import dev.quorate.admin.OldReleaseException;
+import dev.quorate.admin.Releases;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -17,7 +17,7 @@ public final class OldReleases {
                 .filter(ObservedPod::runsOldRelease)
                 .map(pod -> pod.name() + " runs release " + pod.status().oldRelease())
                 .collect(Collectors.joining(", "));
-        String oldest = OldReleaseException.OLDEST_SUPPORTED;
+        String oldest = Releases.OLDEST_SUPPORTED;
         return members.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Problem(
