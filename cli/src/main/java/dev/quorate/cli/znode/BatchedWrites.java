@@ -21,6 +21,9 @@ public final class BatchedWrites {
     /** A member applies a multi in one step, during which other clients wait. */
     public static final int BATCH_OPS = 100;
 
+    /** A rehearsed multi fires no watches. */
+    private static final int REHEARSED_OPS = 4 * BATCH_OPS;
+
     /** Far below the usual {@code jute.maxbuffer}. A larger write goes alone. */
     public static final int BATCH_BYTES = 32 << 10;
 
@@ -76,7 +79,8 @@ public final class BatchedWrites {
 
     /** Adds a write, and may handle the results of earlier ones. */
     public void add(Write write) throws KeeperException, InterruptedException {
-        if (unsentOps + write.ops().size() > BATCH_OPS || unsentBytes + write.bytes() > BATCH_BYTES) {
+        if (unsentOps + write.ops().size() > (rehearsal ? REHEARSED_OPS : BATCH_OPS)
+                || unsentBytes + write.bytes() > BATCH_BYTES) {
             flush();
         }
         unsent.add(write);

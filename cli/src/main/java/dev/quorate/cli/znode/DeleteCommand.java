@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete a znode or a subtree.",
-            "A subtree is listed first and then deleted from the bottom up, which is not atomic."
+            "A subtree is listed and checked against its ACLs first, and then deleted from the bottom up, which is not"
+                    + " atomic."
         })
 @Connects(Connects.Port.CLIENT)
 @Examples({"quorate delete /app/lock", "quorate delete /app/old --recursive --yes"})

@@ -31,6 +31,7 @@ public final class SubtreeDelete {
     private final ZooKeeper zooKeeper;
     private final Feedback feedback;
     private final List<LinkedPath> paths = new ArrayList<>();
+    private final DeleteRehearsal rehearsal;
     private long dataBytes;
     private long ephemerals;
     private long newestCzxid;
@@ -43,6 +44,7 @@ public final class SubtreeDelete {
     private SubtreeDelete(ZooKeeper zooKeeper, Feedback feedback) {
         this.zooKeeper = zooKeeper;
         this.feedback = feedback;
+        this.rehearsal = new DeleteRehearsal(zooKeeper);
     }
 
     public static void requireDeletable(String path) {
@@ -51,7 +53,7 @@ public final class SubtreeDelete {
         }
     }
 
-    /** Reads the subtree. It fails if the session may not read a part of it. */
+    /** Reads the subtree. It fails if the session may not read or delete a part of it. */
     public static SubtreeDelete list(ZooKeeper zooKeeper, Feedback feedback, String top)
             throws KeeperException, InterruptedException {
         requireDeletable(top);
@@ -59,12 +61,14 @@ public final class SubtreeDelete {
         var walk = new TreeWalk(zooKeeper, feedback);
         walk.run(top, TreeWalk.ALL_LEVELS, subtree::add);
         walk.requireComplete("nothing was deleted");
+        subtree.rehearsal.run(top);
         return subtree;
     }
 
     private void add(TreeWalk.Visit visit) {
         Stat stat = Objects.requireNonNullElseGet(visit.stat(), Stat::new);
         paths.add(visit.znode());
+        rehearsal.add(visit.znode(), stat.getNumChildren() == 0);
         dataBytes += stat.getDataLength();
         ephemerals += stat.getEphemeralOwner() == 0 ? 0 : 1;
         newestCzxid = Math.max(newestCzxid, stat.getCzxid());
@@ -106,10 +110,14 @@ public final class SubtreeDelete {
             failure = unanswered;
         }
         if (failure != null) {
+            if (failure.code() == KeeperException.Code.NOAUTH) {
+                failure = rehearsal.blame(failure);
+            }
             CliException cause = ZooKeeperErrors.explainWrite(failure);
+            String bound = cause.exitCode() == ExitCode.OUTCOME_UNKNOWN ? "at least " : "";
             throw new CliException(
                     cause.exitCode(),
-                    "Stopped after " + tally() + ": "
+                    "Stopped after " + bound + tally() + ": "
                             + (failure.code() == KeeperException.Code.NOTEMPTY
                                     ? "another client has created a child of " + failure.getPath()
                                     : cause.getMessage()),

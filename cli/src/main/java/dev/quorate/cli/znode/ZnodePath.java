@@ -10,6 +10,9 @@ import picocli.CommandLine.TypeConversionException;
 public final class ZnodePath implements ITypeConverter<String> {
     public static final String ROOT = "/";
 
+    /** The child that the tool creates and deletes again in one multi, where no client can read it. */
+    public static final String SCRATCH_NAME = ".quorate-restore";
+
     /** Drops a trailing slash, which people type out of habit. */
     @Override
     public String convert(String text) {
@@ -32,6 +35,21 @@ public final class ZnodePath implements ITypeConverter<String> {
 
     public static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** Returns whether the path is the top of the subtree, or below it. */
+    public static boolean contains(String subtree, String path) {
+        return path.startsWith(subtree)
+                && (subtree.length() == 1 || path.length() == subtree.length() || path.charAt(subtree.length()) == '/');
+    }
+
+    /** Returns the top of the smallest subtree that contains both paths. */
+    public static String commonAncestor(String one, String other) {
+        String ancestor = one;
+        while (!contains(ancestor, other)) {
+            ancestor = parent(ancestor);
+        }
+        return ancestor;
     }
 
     /** Returns the ancestors of a path from the top down, without the root. */

@@ -196,7 +196,7 @@ class SubtreeCommandsTest {
             assertThat(ensemble.cli()
                             .env("QUORATE_SERVER", cutting.address())
                             .fails(ExitCode.OUTCOME_UNKNOWN, "delete", "-ry", "/cut"))
-                    .contains("Stopped after 0 of 601 znodes", "may or may not be applied");
+                    .contains("Stopped after at least 0 of 601 znodes", "may or may not be applied");
         }
     }
 

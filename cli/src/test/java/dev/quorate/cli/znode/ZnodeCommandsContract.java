@@ -207,12 +207,49 @@ abstract class ZnodeCommandsContract {
     }
 
     @Test
-    void recursiveDeleteSaysHowFarItGot() {
-        cli().ok("create", "-p", "/partial/locked/a");
-        cli().ok("acl", "/partial/locked", "--set", "world:anyone:r", "-y");
+    void aclRefusesARecursiveDeleteBeforeItsFirstDelete() {
+        for (String path : List.of("/partial/a/1", "/partial/locked/b/1", "/partial/z/1")) {
+            cli().ok("create", "-p", path);
+        }
+        String tree = cli().ok("tree", "/partial").out();
+        for (String parent : List.of("/partial/locked/b", "/partial/locked", "/partial")) {
+            cli().ok("acl", parent, "--set", "world:anyone:cra", "-y");
+            String top = parent.equals("/partial") ? "/partial/locked" : "/partial";
+            assertThat(cli().fails(ExitCode.DENIED, "delete", "-r", "-y", top))
+                    .contains("Nothing was deleted", "An ACL denies this on " + parent + ":");
+            assertThat(cli().ok("tree", "/partial").out()).isEqualTo(tree);
+            cli().ok("acl", parent, "--set", "world:anyone:dra", "-y");
+        }
+        assertThat(cli().ok("delete", "-r", "-y", "/partial").out()).isEqualTo("Deleted 8 znodes\n");
+    }
 
-        assertThat(cli().fails(ExitCode.DENIED, "delete", "-r", "-y", "/partial"))
-                .contains("Stopped after 0 of 3 znodes", "/partial/locked/a");
+    @Test
+    void aclAmongManyParentsRefusesARecursiveDeleteBeforeItsFirstDelete() throws Exception {
+        var paths = new ArrayList<>(List.of("/many"));
+        for (int i = 0; i < 100; i++) {
+            paths.addAll(List.of("/many/" + i, "/many/" + i + "/a", "/many/" + i + "/a/b"));
+        }
+        try (Session session = session()) {
+            Subtrees.create(session.zooKeeper(), paths, new byte[0]);
+        }
+        for (String parent : List.of("/many/50", "/many/60/a")) {
+            cli().ok("acl", parent, "--set", "world:anyone:cra", "-y");
+            assertThat(cli().fails(ExitCode.DENIED, "delete", "-ry", "/many"))
+                    .contains("Nothing was deleted", "the children of " + parent + ".");
+            cli().ok("acl", parent, "--set", "world:anyone:dra", "-y");
+        }
+        assertThat(cli().ok("delete", "-ry", "/many").out()).isEqualTo("Deleted 301 znodes\n");
+    }
+
+    @Test
+    void recursiveDeleteSaysHowFarItGot() throws Exception {
+        cli().ok("create", "-p", "/late/locked/a");
+        try (Session session = session()) {
+            var listed = SubtreeDelete.list(session.zooKeeper(), Cli.pipedTo(OutputStream.nullOutputStream()), "/late");
+            cli().ok("acl", "/late/locked", "--set", "world:anyone:r", "-y");
+
+            assertThatThrownBy(listed::run).hasMessage("Stopped after 0 of 3 znodes: Access to /late/locked is denied");
+        }
     }
 
     private Session session() throws InterruptedException {
@@ -273,7 +310,7 @@ abstract class ZnodeCommandsContract {
 
         cli().ok("acl", "/mixed/7", "--set", "world:anyone:r", "-y");
         assertThat(cli().fails(ExitCode.DENIED, "delete", "-ry", "/mixed"))
-                .contains("Stopped after 19 of 22 znodes", "/mixed/7/kept");
+                .contains("Nothing was deleted", "the children of /mixed/7.");
     }
 
     @Test
