@@ -1,6 +1,7 @@
 package dev.quorate.admin;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to {@code POST /v1/top}: the operations that this member's own clients sent during the sample. Each
@@ -20,8 +21,17 @@ public record TopResponse(
         List<PathLoad> paths,
         List<TenantLoad> tenants) {
 
-    /** The operations of one session. */
-    public record ClientLoad(@HexNumber long sessionId, String address, long reads, long writes) {}
+    /**
+     * The operations of one session.
+     *
+     * @param writtenBytes the data of its creates and writes
+     */
+    public record ClientLoad(
+            @HexNumber long sessionId,
+            String address,
+            long reads,
+            long writes,
+            @MayBeAbsent @Nullable Long writtenBytes) {}
 
     /**
      * The requests of one tenant that this member answered. Here a multi counts as one.
@@ -35,5 +45,9 @@ public record TopResponse(
             String name, long requests, long delayed, long refused, long latencyMicros, long znodes, long bytes) {}
 
     /** The operations on one path. */
-    public record PathLoad(String path, long reads, long writes) {}
+    public record PathLoad(
+            String path,
+            long reads,
+            long writes,
+            @MayBeAbsent @Nullable Long writtenBytes) {}
 }

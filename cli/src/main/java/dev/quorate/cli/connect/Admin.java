@@ -63,6 +63,7 @@ public final class Admin implements AutoCloseable {
     private final Map<Endpoint, Integer> lastResponders = new ConcurrentHashMap<>();
 
     private volatile Duration statusTimeout;
+    private volatile @Nullable Duration readTimeout;
 
     /** A member that responded. */
     public record Member(Endpoint endpoint, MemberStatus status) {}
@@ -96,9 +97,19 @@ public final class Admin implements AutoCloseable {
         return timeout;
     }
 
-    /** Shortens the wait for a status, so that a member that hangs does not hold up a live view of the others. */
-    public void limitStatusWait(Duration limit) {
+    /**
+     * Shortens the wait for a status, and for a {@link #limited} request, so that a member that hangs does not hold up a
+     * live view of the others.
+     */
+    public void limitWaits(Duration limit) {
         statusTimeout = limit;
+        readTimeout = limit;
+    }
+
+    /** Applies {@link #limitWaits} to a request that changes nothing, and on which a member works for a known time. */
+    public <T> CompletableFuture<T> limited(CompletableFuture<T> response, Duration work) {
+        Duration limit = readTimeout;
+        return limit == null ? response : response.orTimeout(limit.plus(work).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Asks all members for their status at once. The result is ordered by id, and includes every configured member. */
@@ -302,7 +313,7 @@ public final class Admin implements AutoCloseable {
         if (cause instanceof OldReleaseException old) {
             return old.getMessage();
         }
-        if (failure instanceof TimeoutException) {
+        if (failure instanceof TimeoutException || cause instanceof TimeoutException) {
             return "request timed out";
         }
         String untrusted = UntrustedServers.reason(failure);

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * each, so the Overview page keeps working while no session can be opened.
  */
 final class Connections {
-    /** A member that takes longer for its status is shown as not responding. */
-    private static final Duration STATUS_WAIT = Duration.ofSeconds(3);
+    /** A member that takes longer for a response is shown as not responding. */
+    private static final Duration MEMBER_WAIT = Duration.ofSeconds(3);
 
     private final Target target;
     private final String name;
@@ -110,7 +110,7 @@ final class Connections {
 
     synchronized Admin admin() {
         Admin admin = target.admin();
-        admin.limitStatusWait(STATUS_WAIT);
+        admin.limitWaits(MEMBER_WAIT);
         return admin;
     }
 

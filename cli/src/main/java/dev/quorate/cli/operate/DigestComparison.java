@@ -3,6 +3,7 @@ package dev.quorate.cli.operate;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.RecentDigests;
 import dev.quorate.cli.connect.Admin;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ final class DigestComparison {
 
     private static CompletableFuture<Map<Long, Long>> digests(Admin admin, Admin.Member member, boolean withRecent) {
         CompletableFuture<RecentDigests> recent = withRecent
-                ? admin.client().recentDigests(member.endpoint().uri())
+                ? admin.limited(admin.client().recentDigests(member.endpoint().uri()), Duration.ZERO)
                 : CompletableFuture.completedFuture(new RecentDigests(List.of()));
         return recent.handle((response, failure) -> {
             var byZxid = new HashMap<Long, Long>();

@@ -31,6 +31,7 @@ public record LoadSample(
     /**
      * The operations of one session.
      *
+     * @param writtenBytes null if its member does not count them
      * @param tenant null if it has none, or that is not known
      */
     public record ClientLoad(
@@ -39,6 +40,7 @@ public record LoadSample(
             String address,
             long reads,
             long writes,
+            @Nullable Long writtenBytes,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String tenant) {}
@@ -72,6 +74,7 @@ public record LoadSample(
                         each.address,
                         each.reads,
                         each.writes,
+                        each.writtenBytes,
                         tenantBySession.get(each.sessionId)))
                 .toList();
         return new LoadSample(durationMs, reads, writes, approximate, named, paths, tenants);
@@ -87,7 +90,9 @@ public record LoadSample(
         // A path can be among the busiest overall without being so on any one member.
         var request = new TopRequest(duration.toMillis(), TopRequest.MAX_LIMIT);
         Map<Integer, TopResponse> responses = Admin.readAll(
-                reports, member -> admin.client().top(member.endpoint().uri(), token, request), remarks);
+                reports,
+                member -> admin.limited(admin.client().top(member.endpoint().uri(), token, request), duration),
+                remarks);
         List<Admin.Member> members = Admin.responding(reports);
         List<Admin.Member> outside =
                 members.stream().filter(member -> !member.status().isServing()).toList();
@@ -106,7 +111,13 @@ public record LoadSample(
         responses.forEach((id, response) -> {
             for (var client : response.clients()) {
                 clients.add(new ClientLoad(
-                        id, Units.hex(client.sessionId()), client.address(), client.reads(), client.writes(), null));
+                        id,
+                        Units.hex(client.sessionId()),
+                        client.address(),
+                        client.reads(),
+                        client.writes(),
+                        client.writtenBytes(),
+                        null));
             }
             response.paths().forEach(path -> paths.merge(path.path(), path, LoadSample::sum));
         });
@@ -127,6 +138,7 @@ public record LoadSample(
     }
 
     private static TopResponse.PathLoad sum(TopResponse.PathLoad a, TopResponse.PathLoad b) {
-        return new TopResponse.PathLoad(a.path(), a.reads() + b.reads(), a.writes() + b.writes());
+        Long bytes = a.writtenBytes() == null || b.writtenBytes() == null ? null : a.writtenBytes() + b.writtenBytes();
+        return new TopResponse.PathLoad(a.path(), a.reads() + b.reads(), a.writes() + b.writes(), bytes);
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.quorate.admin.SlowResponse;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.MemberReport;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,10 @@ public record SlowRequests(int thresholdMs, List<Row> requests) {
     public static SlowRequests fetch(
             Admin admin, String token, List<MemberReport> reports, int limit, List<String> remarks) {
         Map<Integer, SlowResponse> responses = Admin.readAll(
-                reports, member -> admin.client().slowRequests(member.endpoint().uri(), token), remarks);
+                reports,
+                member -> admin.limited(
+                        admin.client().slowRequests(member.endpoint().uri(), token), Duration.ZERO),
+                remarks);
         return new SlowRequests(
                 responses.values().stream()
                         .mapToInt(SlowResponse::thresholdMs)

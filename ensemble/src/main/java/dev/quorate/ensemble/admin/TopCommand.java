@@ -106,13 +106,15 @@ public final class TopCommand {
                                 client.getKey().sessionId(),
                                 client.getKey().address(),
                                 client.getValue().reads(),
-                                client.getValue().writes()))
+                                client.getValue().writes(),
+                                client.getValue().writtenBytes()))
                         .toList(),
                 sample.busiestPaths(request.limit()).stream()
                         .map(path -> new TopResponse.PathLoad(
                                 path.getKey(),
                                 path.getValue().reads(),
-                                path.getValue().writes()))
+                                path.getValue().writes(),
+                                path.getValue().writtenBytes()))
                         .toList(),
                 tenants);
     }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client.diagnostics;
 
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Request;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ public final class RequestSample {
     public static final class Counts {
         private long reads;
         private long writes;
+        private long writtenBytes;
 
         public long reads() {
             return reads;
@@ -37,6 +39,11 @@ public final class RequestSample {
             return writes;
         }
 
+        /** Returns the size of the data in the creates and writes. */
+        public long writtenBytes() {
+            return writtenBytes;
+        }
+
         long sum() {
             return reads + writes;
         }
@@ -44,11 +51,13 @@ public final class RequestSample {
         void add(Counts other) {
             reads += other.reads;
             writes += other.writes;
+            writtenBytes += other.writtenBytes;
         }
 
-        private void add(boolean write) {
-            if (write) {
+        private void add(@Nullable Command write) {
+            if (write != null) {
                 writes++;
+                writtenBytes += dataBytes(write);
             } else {
                 reads++;
             }
@@ -57,15 +66,15 @@ public final class RequestSample {
 
     void add(Sender sender, Request request) {
         switch (request) {
-            case Request.ReadOp read -> count(sender, read.path(), false);
-            case Request.GetAcl read -> count(sender, read.path(), false);
-            case Request.GetAllChildrenNumber read -> count(sender, read.path(), false);
-            case Request.AddWatch watch -> count(sender, watch.path(), false);
-            case Request.Sync sync -> count(sender, sync.path(), false);
-            case Request.MultiRead multi -> multi.ops().forEach(read -> count(sender, read.path(), false));
-            case Request.Read other -> count(sender, null, false);
-            case Request.Write write -> count(sender, path(write.command()), true);
-            case Request.WriteMulti write -> write.multi().ops().forEach(op -> count(sender, path(op), true));
+            case Request.ReadOp read -> count(sender, read.path(), null);
+            case Request.GetAcl read -> count(sender, read.path(), null);
+            case Request.GetAllChildrenNumber read -> count(sender, read.path(), null);
+            case Request.AddWatch watch -> count(sender, watch.path(), null);
+            case Request.Sync sync -> count(sender, sync.path(), null);
+            case Request.MultiRead multi -> multi.ops().forEach(read -> count(sender, read.path(), null));
+            case Request.Read other -> count(sender, null, null);
+            case Request.Write write -> count(sender, path(write.command()), write.command());
+            case Request.WriteMulti write -> write.multi().ops().forEach(op -> count(sender, path(op), op));
             default -> {} // pings, authentication and malformed requests
         }
     }
@@ -82,7 +91,18 @@ public final class RequestSample {
         };
     }
 
-    private void count(Sender sender, @Nullable String path, boolean write) {
+    private static int dataBytes(Command command) {
+        Bytes data = switch (command) {
+            case Command.Create create -> create.data();
+            case Command.CreateIfNotExists maybe -> maybe.create().data();
+            case Command.SetData set -> set.data();
+            default -> null;
+        };
+        return data == null ? 0 : data.length();
+    }
+
+    /** @param write null for a read */
+    private void count(Sender sender, @Nullable String path, @Nullable Command write) {
         total.add(write);
         counts(clients, sender).add(write);
         if (path != null) {
