@@ -151,6 +151,19 @@ test('a repeated key or click confirms nothing that the user has not seen', asyn
   expect((await read(page, '/race')).value?.content).toBe(btoa('Theirs'));
 });
 
+test("a conflict over an ACL shows the other client's change", async ({ page, writable }) => {
+  await openNew(page, writable, '/acl-race');
+  await EDITS['set-acl']?.(page);
+  const { czxid } = (await read(page, '/acl-race')).stat;
+  const acl = [{ scheme: 'world', id: 'anyone', permissions: 'rwa' }];
+  await call(page, 'set-acl', { path: '/acl-race', czxid, aversion: 0, acl });
+  await page.keyboard.press('Control+Enter');
+  await expect(page.locator('dialog .added').first()).toHaveText('world:anyone:rwa');
+  await press(page, 'Overwrite the new ACL');
+  await expect(page.getByRole('dialog')).toBeHidden();
+  expect((await read(page, '/acl-race')).acl[0]?.permissions).toBe('cdra');
+});
+
 test('gzip data with trailing bytes cannot be edited', async ({ page, writable }) => {
   await openNew(page, writable, '/trailing', Buffer.concat([gzipSync('Text'), Buffer.from('TAIL')]));
   await expect(card(page, 'Data')).toContainText(/Text.*followed by 4 bytes/);

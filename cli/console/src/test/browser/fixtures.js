@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 /** @import { Page, Request } from '@playwright/test' */
 /** @import { Calls } from '../../main/resources/dev/quorate/console/core/types.js' */
 
-/** @typedef {{ origin: string, nextAddress: () => Promise<string>, stop: () => unknown }} Console */
+/** @typedef {{ origin: string, nextAddress: () => Promise<string>, stop: () => unknown, signal: (name: NodeJS.Signals) => unknown }} Console */
 
 /** Returns a variable that ConsoleBrowserTest sets. @param {string} name */
 export function setting(name) {
@@ -28,6 +28,7 @@ export async function startConsole(options, environment) {
     origin: new URL(unused[0] ?? '').origin,
     nextAddress: async () => unused.pop() ?? read(),
     stop: () => child.kill(),
+    signal: (name) => child.kill(name),
   };
 }
 

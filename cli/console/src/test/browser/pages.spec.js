@@ -136,6 +136,27 @@ test('a long name hides nothing beside it', async ({ page, writable }) => {
   await page.screenshot({ path: test.info().outputPath('history.png') });
 });
 
+test('a console that hangs does not look healthy, and its charts keep the gap', async ({ page }) => {
+  const own = await startConsole([]);
+  try {
+    await open(page, own);
+    await expect(page.getByText('3 of 3 members serving')).toBeVisible();
+    own.signal('SIGSTOP');
+    const stoppedMs = Date.now();
+    await expect(page.getByText('The console does not answer, so')).toBeVisible();
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText('Not current');
+    await expect(page.getByText('members serving')).toBeHidden();
+    await expect.poll(() => Date.now() - stoppedMs, 'a gap that no slow poll explains').toBeGreaterThan(16_000);
+    own.signal('SIGCONT');
+    await expect(page.getByText('3 of 3 members serving')).toBeVisible();
+    const { samples } = await call(page, 'overview', { timeMs: stoppedMs });
+    expect(samples[0]?.sessions).toBeNull();
+  } finally {
+    own.signal('SIGCONT');
+    own.stop();
+  }
+});
+
 test('watch a leader change', async ({ page, request, writable }) => {
   await open(page, writable);
   const leader = card(page, 'Members').getByRole('row', { name: /leader/ });

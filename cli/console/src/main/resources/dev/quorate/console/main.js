@@ -4,10 +4,10 @@ import { clientsPage } from './clients/page.js';
 import { serverFailure, signIn } from './core/api.js';
 import { component, el } from './core/dom.js';
 import { address, go, route } from './core/router.js';
-import { about, dark, overview, refreshOverview, toast, toggleTheme, warnings } from './core/store.js';
+import { about, dark, isOutdated, overview, refreshOverview, toast, toggleTheme, warnings } from './core/store.js';
 import { usePoll } from './core/task.js';
 import { historyPage } from './history/page.js';
-import { sentence, visible } from './logic/format.js';
+import { sentence, time, visible } from './logic/format.js';
 import { normalize } from './logic/paths.js';
 import { health } from './overview/health.js';
 import { overviewPage } from './overview/page.js';
@@ -81,7 +81,7 @@ const goTo = component([], () => {
 });
 
 function header() {
-  const state = overview.value && !serverFailure.value && health(overview.value);
+  const state = overview.value && !isOutdated() && health(overview.value);
   return el(
     'header.top',
     el(
@@ -145,6 +145,16 @@ const warning = ([job, message]) =>
     ),
   );
 
+const outdatedNotice = () =>
+  serverFailure.value
+    ? notice(
+        'bad',
+        el('b', 'The console does not answer, so this page is no longer current. '),
+        'If its command is suspended, resume it. If it has exited, run it again and open the new address.',
+      )
+    : overview.value?.stale &&
+      notice('bad', el('b', `The console has had no news of the ensemble since ${time(overview.value.timeMs)}.`));
+
 const app = component([], () => {
   const currentPage = () => PAGES.find((page) => page.name === route.value.page) ?? PAGES[0];
   usePoll(1000, refreshOverview);
@@ -164,12 +174,7 @@ const app = component([], () => {
         )
       : [
           header(),
-          serverFailure.value &&
-            notice(
-              'bad',
-              el('b', 'The console does not answer, so this page is no longer current. '),
-              'If its command has exited, run it again and open the new address.',
-            ),
+          outdatedNotice(),
           el('.warnings', [...warnings].map(warning)),
           el(
             'main',

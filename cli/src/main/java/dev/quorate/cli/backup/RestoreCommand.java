@@ -106,7 +106,13 @@ public class RestoreCommand extends JobCommand {
             @Nullable BackupSummary backup) {}
 
     record SubtreeRestored(
-            String path, long created, long overwritten, long kept, long ephemeralsSkipped, BackupSummary backup) {}
+            String path,
+            long created,
+            long overwritten,
+            long kept,
+            long ephemeralsSkipped,
+            List<String> countersSkipped,
+            BackupSummary backup) {}
 
     @Override
     Result execute() throws IOException, InterruptedException {
@@ -244,9 +250,13 @@ public class RestoreCommand extends JobCommand {
                         done.overwritten(),
                         done.kept(),
                         done.ephemeralsSkipped(),
+                        done.countersSkipped(),
                         backup.summary()),
                 "Restored " + destination + " as of " + backup.summary().time() + ": "
                         + Units.count(done.created(), "znode") + " created, " + done.overwritten() + " overwritten, "
-                        + done.kept() + " kept, " + done.ephemeralsSkipped() + " ephemeral skipped");
+                        + done.kept() + " kept, " + done.ephemeralsSkipped() + " ephemeral skipped"
+                        + done.describeCountersSkipped()
+                                .map(sentence -> ". " + sentence)
+                                .orElse(""));
     }
 }

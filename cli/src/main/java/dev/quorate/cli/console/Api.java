@@ -65,11 +65,12 @@ final class Api {
         read("search", SubtreeScans.Search.class, scans::search);
         read("usage", SubtreeScans.Subtree.class, scans::usage);
         read("history", HistoryCalls.Query.class, history::changes);
-        read("preview-undo", HistoryCalls.Moment.class, history::preview);
+        read("preview-undo", HistoryCalls.RowChoice.class, history::previewRow);
+        read("preview-subtree", HistoryCalls.Moment.class, history::previewSubtree);
         read("sessions", ClientCalls.SessionQuery.class, (request, feedback) -> clients.sessions(request));
         read("load", Nothing.class, (request, feedback) -> clients.load());
         read("slow", Nothing.class, (request, feedback) -> clients.slow());
-        read("preview-delete", SubtreeScans.Subtree.class, edits::previewDelete);
+        write("preview-delete", SubtreeScans.Subtree.class, edits::previewDelete); // it rehearses the deletes
         write("create", Edits.Create.class, (request, feedback) -> edits.create(request));
         write("set-data", Edits.SetData.class, (request, feedback) -> edits.setData(request));
         write("set-acl", Edits.SetAcl.class, (request, feedback) -> edits.setAcl(request));
@@ -142,6 +143,14 @@ final class Api {
     /** Returns a path that a page has sent, if it is valid. */
     static String path(String text) {
         return new ZnodePath().convert(text);
+    }
+
+    /** An id that ZooKeeper has issued may have its highest bit set. */
+    static long sessionId(String text) {
+        if (!text.matches("0x\\p{XDigit}{1,16}")) {
+            throw CliException.usage("'" + text + "' is not a session id");
+        }
+        return Long.parseUnsignedLong(text.substring(2), 16);
     }
 
     static long zxid(String text) {

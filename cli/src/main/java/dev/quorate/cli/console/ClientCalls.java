@@ -3,6 +3,7 @@ package dev.quorate.cli.console;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.SessionsRequest;
 import dev.quorate.admin.SessionsResponse;
+import dev.quorate.admin.TopRequest;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.operate.LoadSample;
@@ -18,6 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +35,21 @@ final class ClientCalls {
     private static final int BUSIEST = 8;
     private static final Duration SAMPLE = Duration.ofSeconds(1);
 
+    /** In the rankings, writing this much counts as one more operation. */
+    private static final int BYTES_PER_OPERATION = 1024;
+
+    /** A member may take this long to list very many sessions. */
+    private static final Duration LISTING = Duration.ofSeconds(2);
+
     /** The interval at which the page asks again. */
     private static final Duration POLL = Duration.ofSeconds(3);
 
     private final Connections connections;
     private final Monitor monitor;
     private final Recent<Selection, Listing> lastListing = new Recent<>(POLL);
+
+    /** The console's own reads wait for the samples, so that they do not lead the rankings. */
+    private final ReadWriteLock sampling = new ReentrantReadWriteLock(true);
 
     private record Selection(String filter, Order order) {}
 
@@ -80,7 +93,7 @@ final class ClientCalls {
     record Contender(String path, @Nullable Client client) {}
 
     /**
-     * @param holders the first of {@code holding}
+     * @param holders the first of {@code holding}; none if a lock of kazoo could not be read
      * @param waiters the first of {@code waiting}, in their order
      */
     record Lock(String path, List<Contender> holders, int holding, List<Contender> waiters, int waiting) {}
@@ -130,8 +143,8 @@ final class ClientCalls {
 
     private Listing list(SessionQuery query) throws InterruptedException {
         var remarks = new ArrayList<String>();
-        Map<Long, SessionsResponse.Session> sessions = fetch(true, remarks);
-        String filter = query.filter().toLowerCase(Locale.ROOT);
+        Map<Long, SessionsResponse.Session> sessions = fetchAll(remarks);
+        String filter = query.filter().strip().toLowerCase(Locale.ROOT);
         List<SessionsResponse.Session> matches = sessions.values().stream()
                 .filter(session -> matches(session, filter))
                 .sorted(Comparator.comparingLong((SessionsResponse.Session session) -> rank(session, query.order()))
@@ -144,9 +157,8 @@ final class ClientCalls {
                             + ", so locks or their holders may be missing");
         }
         var recipes = new Locks(sessions.values());
-        Set<String> questions = recipes.questions();
-        var answers = Existence.of(questions, questions.isEmpty() ? null : connections.zooKeeperIfOpen());
-        List<Locks.Lock> locks = recipes.find(answers.existing()).stream()
+        ChildNames semaphores = read(recipes.questions());
+        List<Locks.Lock> locks = recipes.find(semaphores.byParent().keySet()).stream()
                 .filter(lock -> lock.path().toLowerCase(Locale.ROOT).contains(filter)
                         || Stream.concat(lock.holders().stream(), lock.waiters().stream())
                                 .anyMatch(each -> each.session() != null && isNamed(each.session(), filter)))
@@ -155,12 +167,21 @@ final class ClientCalls {
             remarks.add("Of " + Units.count(locks.size(), "lock") + ", the " + MAX_LOCKS
                     + " with the most waiters are listed");
         }
+        Set<String> doubtful = locks.stream()
+                .limit(MAX_LOCKS)
+                .filter(Locks::mayHaveUnlistedHolder)
+                .map(Locks.Lock::path)
+                .collect(Collectors.toSet());
+        ChildNames queues = read(doubtful);
         return new Listing(
                 query.offset(),
                 sessions.size(),
                 matches,
                 locks.stream()
                         .limit(MAX_LOCKS)
+                        .map(lock -> doubtful.contains(lock.path())
+                                ? Locks.withChildren(lock, queues.byParent().get(lock.path()))
+                                : lock)
                         .map(lock -> new Lock(
                                 lock.path(),
                                 contenders(lock.holders()),
@@ -168,31 +189,78 @@ final class ClientCalls {
                                 contenders(lock.waiters()),
                                 lock.waiters().size()))
                         .toList(),
-                answers.unknown().stream().sorted().limit(MAX_UNCHECKED).toList(),
+                Stream.concat(semaphores.unknown().stream(), queues.unknown().stream())
+                        .sorted()
+                        .limit(MAX_UNCHECKED)
+                        .toList(),
                 remarks);
     }
 
-    /** @param all whether one member also lists the sessions without a connection, and the ephemeral znodes */
-    private Map<Long, SessionsResponse.Session> fetch(boolean all, List<String> remarks) throws InterruptedException {
-        Admin admin = connections.admin();
+    private ChildNames read(Set<String> paths) throws InterruptedException {
+        if (paths.isEmpty()) {
+            return ChildNames.of(paths, null);
+        }
+        sampling.writeLock().lockInterruptibly();
+        try {
+            return ChildNames.of(paths, connections.zooKeeperIfOpen());
+        } finally {
+            sampling.writeLock().unlock();
+        }
+    }
+
+    /**
+     * Includes the sessions without a connection, and the ephemeral znodes. The newest member that responds lists those.
+     * It fails if none does, because an empty list would say that no lock is held.
+     */
+    private Map<Long, SessionsResponse.Session> fetchAll(List<String> remarks) throws InterruptedException {
         List<MemberReport> reports = monitor.reports();
-        String token = admin.token();
-        int newest = Admin.responding(reports).stream()
+        MemberStatus lister = newest(reports);
+        Map<Integer, SessionsResponse> responses = fetch(reports, lister.id(), remarks);
+        if (!responses.containsKey(lister.id())) {
+            lister = newest(only(reports, responses.keySet()));
+            responses.putAll(fetch(only(reports, Set.of(lister.id())), lister.id(), remarks));
+        }
+        if (!lister.isServing()) {
+            remarks.add(
+                    "Member " + lister.id() + " is not part of a quorum, so its sessions and locks may be outdated");
+        }
+        return merge(responses, remarks);
+    }
+
+    private static MemberStatus newest(List<MemberReport> reports) {
+        return Admin.responding(reports).stream()
                 .map(Admin.Member::status)
-                .max(Comparator.comparingLong(MemberStatus::appliedZxid))
-                .orElseThrow()
-                .id();
-        Map<Integer, SessionsResponse> responses = Admin.readAll(
+                .max(Comparator.comparing(MemberStatus::isServing).thenComparingLong(MemberStatus::appliedZxid))
+                .orElseThrow();
+    }
+
+    private static List<MemberReport> only(List<MemberReport> reports, Set<Integer> ids) {
+        return reports.stream()
+                .filter(report -> report.id() != null && ids.contains(report.id()))
+                .toList();
+    }
+
+    /** @param lister the id of the member that lists all sessions, or null */
+    private Map<Integer, SessionsResponse> fetch(
+            List<MemberReport> reports, @Nullable Integer lister, List<String> remarks) {
+        Admin admin = connections.admin();
+        String token = admin.token();
+        return Admin.readAll(
                 reports,
-                member -> admin.client()
-                        .sessions(
-                                member.endpoint().uri(),
-                                token,
-                                new SessionsRequest(all && member.status().id() == newest)),
+                member -> {
+                    var request = new SessionsRequest(
+                            Objects.equals(lister, member.status().id()));
+                    return admin.limited(
+                            admin.client().sessions(member.endpoint().uri(), token, request), LISTING);
+                },
                 remarks);
+    }
+
+    private static Map<Long, SessionsResponse.Session> merge(
+            Map<Integer, SessionsResponse> responses, List<String> remarks) {
         var sessions = new HashMap<Long, SessionsResponse.Session>();
         responses.forEach((id, response) -> {
-            response.sessions().forEach(session -> sessions.merge(session.sessionId(), session, ClientCalls::merge));
+            response.sessions().forEach(session -> sessions.merge(session.sessionId(), session, ClientCalls::join));
             if (response.truncated()) {
                 remarks.add("Member " + id + " has listed only "
                         + Units.count(response.sessions().size(), "session"));
@@ -201,7 +269,7 @@ final class ClientCalls {
         return sessions;
     }
 
-    private static SessionsResponse.Session merge(SessionsResponse.Session a, SessionsResponse.Session b) {
+    private static SessionsResponse.Session join(SessionsResponse.Session a, SessionsResponse.Session b) {
         SessionsResponse.Session connected = a.connection() == null ? b : a;
         SessionsResponse.Session listed = a.ephemeralPaths().isEmpty() ? b : a;
         return new SessionsResponse.Session(
@@ -279,19 +347,51 @@ final class ClientCalls {
         Admin admin = connections.admin();
         List<MemberReport> reports = monitor.reports();
         var remarks = new ArrayList<String>();
-        LoadSample sample = LoadSample.take(admin, admin.token(), reports, SAMPLE, BUSIEST, remarks);
+        LoadSample sample;
+        sampling.readLock().lockInterruptibly();
+        try {
+            sample = heaviest(LoadSample.take(admin, admin.token(), reports, SAMPLE, TopRequest.MAX_LIMIT, remarks));
+        } finally {
+            sampling.readLock().unlock();
+        }
         Set<String> busiest =
                 sample.clients().stream().map(LoadSample.ClientLoad::sessionId).collect(Collectors.toSet());
+        Set<Integer> members =
+                sample.clients().stream().map(LoadSample.ClientLoad::member).collect(Collectors.toSet());
         var clients = new HashMap<String, Client>();
         try {
-            fetch(false, new ArrayList<>()).values().stream()
-                    .map(this::client)
-                    .filter(client -> busiest.contains(client.sessionId()))
-                    .forEach(client -> clients.put(client.sessionId(), client));
+            if (!members.isEmpty()) {
+                merge(fetch(only(reports, members), null, new ArrayList<>()), new ArrayList<>()).values().stream()
+                        .map(this::client)
+                        .filter(client -> busiest.contains(client.sessionId()))
+                        .forEach(client -> clients.put(client.sessionId(), client));
+            }
         } catch (CliException e) {
             remarks.add("Identities are missing: " + e.getMessage());
         }
         return new Load(sample, clients, remarks);
+    }
+
+    private static LoadSample heaviest(LoadSample all) {
+        return new LoadSample(
+                all.durationMs(),
+                all.reads(),
+                all.writes(),
+                all.approximate(),
+                heaviest(all.clients(), each -> weight(each.reads() + each.writes(), each.writtenBytes())),
+                heaviest(all.paths(), each -> weight(each.reads() + each.writes(), each.writtenBytes())),
+                List.of());
+    }
+
+    private static <T> List<T> heaviest(List<T> all, ToLongFunction<T> weight) {
+        return all.stream()
+                .sorted(Comparator.comparingLong(weight).reversed())
+                .limit(BUSIEST)
+                .toList();
+    }
+
+    private static long weight(long operations, @Nullable Long writtenBytes) {
+        return operations + (writtenBytes == null ? 0 : writtenBytes / BYTES_PER_OPERATION);
     }
 
     Slow slow() throws InterruptedException {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +49,6 @@ final class Locks {
     private final Map<String, List<Contender>> curatorLeases = new HashMap<>();
     private final Map<String, List<Contender>> kazooLeases = new HashMap<>();
 
-    /** The znodes that kazoo's waiters wait for, and that no listed session owns. Such a lock need not be ephemeral. */
-    private final Map<String, Contender> unlisted = new HashMap<>();
-
     /** @param waiters in the order in which they get the lock */
     record Lock(String path, List<Contender> holders, List<Contender> waiters) {}
 
@@ -65,12 +63,6 @@ final class Locks {
         for (Session session : sessions) {
             session.ephemeralPaths().forEach(path -> add(path, session));
         }
-        for (Session session : sessions) {
-            if (session.connection() != null) {
-                session.connection().watchedPaths().forEach(this::addWatched);
-            }
-        }
-        queues.values().forEach(queue -> queue.forEach(contender -> unlisted.remove(contender.path())));
     }
 
     private void add(String path, Session session) {
@@ -88,13 +80,6 @@ final class Locks {
         }
     }
 
-    private void addWatched(String path) {
-        Matcher lock = KAZOO_LOCK.matcher(ZnodePath.name(path));
-        if (lock.matches() && queues.containsKey(ZnodePath.parent(path))) {
-            unlisted.put(path, contender(path, lock, null));
-        }
-    }
-
     private static Contender contender(String path, Matcher lock, @Nullable Session session) {
         return new Contender(path, lock.group("sequence"), lock.group("shared") != null, session);
     }
@@ -104,11 +89,11 @@ final class Locks {
     }
 
     /**
-     * Returns the paths whose existence decides what is a lock, and who holds it. The leases of kazoo's semaphore have
-     * the same names as the parties of its double barrier.
+     * Returns the paths whose existence decides what is a lock. The leases of kazoo's semaphore have the same names as
+     * the parties of its double barrier.
      */
     Set<String> questions() {
-        var paths = new HashSet<>(unlisted.keySet());
+        var paths = new HashSet<String>();
         kazooLeases.keySet().forEach(parent -> paths.add(parent + KAZOO_WAITERS));
         paths.removeAll(queues.keySet());
         return paths;
@@ -121,13 +106,7 @@ final class Locks {
      */
     List<Lock> find(Set<String> existing) {
         var open = new HashMap<String, List<Contender>>();
-        queues.forEach((parent, queue) -> at(open, parent).addAll(queue));
-        unlisted.forEach((path, contender) -> {
-            if (existing.contains(path)) {
-                at(open, ZnodePath.parent(path)).add(contender);
-            }
-        });
-        open.values().forEach(queue -> queue.sort(ORDER));
+        queues.forEach((parent, queue) -> open.put(parent, sorted(queue)));
 
         var locks = new ArrayList<Lock>();
         curatorLeases.forEach((parent, leases) -> {
@@ -144,6 +123,36 @@ final class Locks {
         locks.sort(
                 Comparator.comparingInt((Lock lock) -> -lock.waiters().size()).thenComparing(Lock::path));
         return locks;
+    }
+
+    /** A lock of kazoo need not be ephemeral, so only the children of its path show who holds it. */
+    static boolean mayHaveUnlistedHolder(Lock lock) {
+        return lock.holders().stream()
+                .anyMatch(holder -> ZnodePath.parent(holder.path()).equals(lock.path())
+                        && KAZOO_LOCK.matcher(ZnodePath.name(holder.path())).matches());
+    }
+
+    /**
+     * Adds the contenders that no listed session owns. Those behind the listed ones may just be newer than the list.
+     *
+     * @param children null if they could not be read, which leaves the holder unknown
+     */
+    static Lock withChildren(Lock lock, @Nullable List<String> children) {
+        var queue = new ArrayList<>(lock.holders());
+        queue.addAll(lock.waiters());
+        if (children == null) {
+            return new Lock(lock.path(), List.of(), queue);
+        }
+        Contender last = queue.getLast();
+        Set<String> listed = queue.stream().map(Contender::path).collect(Collectors.toSet());
+        for (String name : children) {
+            String path = ZnodePath.child(lock.path(), name);
+            Matcher kazoo = KAZOO_LOCK.matcher(name);
+            if (!listed.contains(path) && kazoo.matches() && ORDER.compare(contender(path, kazoo, null), last) < 0) {
+                queue.add(contender(path, kazoo, null));
+            }
+        }
+        return lock(lock.path(), sorted(queue));
     }
 
     private static List<Contender> sorted(List<Contender> contenders) {

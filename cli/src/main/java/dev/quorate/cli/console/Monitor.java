@@ -9,6 +9,7 @@ import dev.quorate.cli.connect.MemberReport;
 import dev.quorate.cli.kube.OperatorView;
 import dev.quorate.cli.kube.Verdict;
 import dev.quorate.cli.operate.EnsembleReport;
+import dev.quorate.cli.operate.Observations;
 import dev.quorate.cli.terminal.CliException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,10 +21,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,9 @@ final class Monitor {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final Duration KEPT = Duration.ofHours(1);
     private static final Duration METRICS_WAIT = Duration.ofSeconds(2);
+
+    /** A poll and the pause before it take less, even while members hang. */
+    private static final Duration OVERDUE = Duration.ofSeconds(15);
 
     private final Connections connections;
     private final long startedMs = System.currentTimeMillis();
@@ -70,6 +77,7 @@ final class Monitor {
         return new Overview(
                 all.timeMs(),
                 all.watchedSinceMs(),
+                System.currentTimeMillis() - all.timeMs() > OVERDUE.toMillis(),
                 all.failure(),
                 all.members(),
                 all.level(),
@@ -116,7 +124,7 @@ final class Monitor {
             tolerance = report.tolerance();
         } catch (RuntimeException e) {
             failure = Failure.of(e);
-            addSample(new Overview.Sample(System.currentTimeMillis(), null, null, null, null, null, null, null, null));
+            addSample(Overview.Sample.unknown(System.currentTimeMillis()));
         }
         long nowMs = System.currentTimeMillis();
         if (kubernetes != null) {
@@ -129,6 +137,7 @@ final class Monitor {
                 new Overview(
                         nowMs,
                         startedMs,
+                        false,
                         failure,
                         members,
                         verdict.level(),
@@ -149,7 +158,6 @@ final class Monitor {
         tenants = TenantUse.of(metrics.values(), intervals.values());
         MemberStatus leader = EnsembleReport.leader(responding);
         long nowMs = System.currentTimeMillis();
-        timeline.onPoll(nowMs, reports, leader, metrics);
         if (!responding.isEmpty()) {
             addSample(sample(nowMs, responding, intervals.values()));
         }
@@ -167,15 +175,30 @@ final class Monitor {
                     lags.put(member.status().id(), lag);
                 }
             }
-            timeline.onLag(nowMs, lags.keySet());
         }
         EnsembleReport report = EnsembleReport.diagnose(admin, reports, lags);
+        Set<Integer> unasked = report.members().stream()
+                .filter(row -> !row.wasAsked())
+                .flatMap(row -> Stream.ofNullable(row.id()))
+                .collect(Collectors.toSet());
+        timeline.onPoll(nowMs, reports, unasked, leader, metrics);
+        if (leader != null) {
+            timeline.onLag(nowMs, lags.keySet());
+        }
+        // A silent endpoint may be that of a configured member, whose row then stands for both.
+        boolean hasOwnRows = Observations.withoutDuplicates(reports).size() == reports.size();
         for (EnsembleReport.Row row : report.members()) {
             MemberMetrics.Interval interval = row.id() == null ? null : intervals.get(row.id());
-            members.add(
-                    interval == null
-                            ? new Overview.Member(row, null, null)
-                            : new Overview.Member(row, interval.perSecond("packets_received"), interval.fsyncMs()));
+            if (row.id() != null || hasOwnRows) {
+                members.add(new Overview.Member(
+                        row,
+                        row.wasAsked(),
+                        row.silence() != null
+                                && !row.wasAsked()
+                                && row.silence().servesAnyway(),
+                        interval == null ? null : interval.perSecond("packets_received"),
+                        interval == null ? null : interval.fsyncMs()));
+            }
         }
         lastCommittedZxid = leader == null ? 0 : leader.committedZxid();
         return report;
@@ -200,7 +223,9 @@ final class Monitor {
         var intervals = new HashMap<Integer, MemberMetrics.Interval>();
         metrics.forEach((id, later) -> {
             MemberMetrics earlier = lastMetrics.get(id);
-            if (earlier != null && earlier.get("uptime") < later.get("uptime")) {
+            if (earlier != null
+                    && earlier.get("uptime") < later.get("uptime")
+                    && later.timeMs() - earlier.timeMs() <= OVERDUE.toMillis()) {
                 intervals.put(id, new MemberMetrics.Interval(earlier, later));
             }
         });
@@ -242,6 +267,9 @@ final class Monitor {
 
     private void addSample(Overview.Sample sample) {
         samples.removeIf(each -> each.timeMs() > sample.timeMs()); // the clock was set back
+        if (!samples.isEmpty() && sample.timeMs() - samples.getLast().timeMs() > OVERDUE.toMillis()) {
+            samples.add(Overview.Sample.unknown(sample.timeMs() - 1)); // the console was stopped
+        }
         samples.add(sample);
         while (samples.getFirst().timeMs() < sample.timeMs() - KEPT.toMillis()) {
             samples.removeFirst();

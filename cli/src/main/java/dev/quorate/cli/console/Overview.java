@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that the Overview page shows.
  *
+ * @param stale whether the next poll is overdue, so that all of this may be outdated
  * @param failure why no member could be asked, or null
  * @param tolerance null unless a quorum is known to serve
  * @param samples those that the page does not have yet
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 record Overview(
         long timeMs,
         long watchedSinceMs,
+        boolean stale,
         @Nullable Failure failure,
         List<Member> members,
         Verdict.Level level,
@@ -31,9 +33,16 @@ record Overview(
         List<Timeline.Event> events,
         @Nullable OperatorView kubernetes) {
 
-    /** A row of {@code status}, with what the metrics add. */
+    /**
+     * A row of {@code status}, with what the metrics add.
+     *
+     * @param asked false if its admin port is unknown, and nothing shows that it is down
+     * @param servesAnyway whether it was not asked, but another member says that it is in sync
+     */
     record Member(
             EnsembleReport.Row row,
+            boolean asked,
+            boolean servesAnyway,
             @Nullable Double requestsPerSecond,
             @Nullable Double fsyncMs) {}
 
@@ -68,5 +77,9 @@ record Overview(
             @Nullable Double p50Ms,
             @Nullable Double p99Ms,
             @Nullable Long sessions,
-            @Nullable Long connections) {}
+            @Nullable Long connections) {
+        static Sample unknown(long timeMs) {
+            return new Sample(timeMs, null, null, null, null, null, null, null, null);
+        }
+    }
 }

@@ -32,6 +32,13 @@ final class Recent<K, V> {
                         entry -> entry != null && entry.identity().equals(identity) ? null : entry));
     }
 
+    /** Returns the value to only one caller. */
+    @Nullable
+    V remove(K key) {
+        Entry<K, V> entry = last.get();
+        return entry != null && entry.key().equals(key) && last.compareAndSet(entry, null) ? entry.value() : null;
+    }
+
     void clear() {
         last.set(null);
     }

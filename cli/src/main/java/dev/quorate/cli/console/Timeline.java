@@ -53,15 +53,17 @@ final class Timeline {
         return List.copyOf(events.reversed());
     }
 
+    /** @param unasked the members whose admin port is unknown, and that are not known to be down */
     void onPoll(
             long nowMs,
             List<MemberReport> reports,
+            Set<Integer> unasked,
             @Nullable MemberStatus leader,
             Map<Integer, MemberMetrics> metrics) {
         for (MemberReport report : reports) {
             if (report.status() != null) {
                 onStatus(nowMs, report.status(), metrics.get(report.status().id()));
-            } else if (report.id() != null && silent.add(report.id())) {
+            } else if (report.id() != null && !unasked.contains(report.id()) && silent.add(report.id())) {
                 lastBehindMs.remove(report.id());
                 add(nowMs, Kind.PROBLEM, "Member " + report.id() + " does not respond");
             }

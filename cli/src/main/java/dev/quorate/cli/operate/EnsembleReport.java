@@ -50,6 +50,7 @@ public record EnsembleReport(
      * @param lag the transactions that it has not acknowledged, or null if no leader reports on it
      * @param digest {@code match}, {@code mismatch} or {@code unknown}
      * @param status the member's {@code /v1/status}, or null with an {@code error}
+     * @param silence what is known without a status; otherwise null
      */
     public record Row(
             @Nullable Integer id,
@@ -57,7 +58,13 @@ public record EnsembleReport(
             @Nullable Long lag,
             String digest,
             @Nullable String error,
-            @Nullable MemberStatus status) {}
+            @Nullable MemberStatus status,
+            @JsonIgnore Observation.@Nullable Silence silence) {
+        /** Returns false if its admin port is unknown, and nothing shows that it is down. */
+        public boolean wasAsked() {
+            return silence == null || silence.asked();
+        }
+    }
 
     /** Asks all members. It fails if none responds. */
     public static EnsembleReport fetch(Admin admin) {
@@ -90,7 +97,8 @@ public record EnsembleReport(
                     leader == null ? null : lag(leader, report.id()),
                     digest.name().toLowerCase(Locale.ROOT),
                     report.error(),
-                    report.status()));
+                    report.status(),
+                    report.status() == null ? observations.silence(report) : null));
         }
         for (MemberReport report : Observations.withoutDuplicates(reports)) {
             Integer id = report.id();
@@ -165,7 +173,7 @@ public record EnsembleReport(
         for (Row row : members) {
             MemberStatus status = row.status();
             if (status == null) {
-                table.row(row.id(), row.endpoint(), "unreachable");
+                table.row(row.id(), row.endpoint(), row.wasAsked() ? "unreachable" : "unknown");
                 continue;
             }
             @Nullable

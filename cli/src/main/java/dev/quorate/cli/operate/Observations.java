@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the reports of one poll into the input of the diagnosis. */
-final class Observations {
+public final class Observations {
     private static final Pattern HOST = Pattern.compile("(\\[[^]]+]|[^:]+):");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127[.\\d]+|\\[::1]");
 
@@ -52,7 +52,7 @@ final class Observations {
      * Members that share a host have different admin ports, so a silent endpoint cannot be matched to its member. If
      * there are enough members without an endpoint, they get the endpoints' errors, and each failure is reported once.
      */
-    static List<MemberReport> withoutDuplicates(List<MemberReport> reports) {
+    public static List<MemberReport> withoutDuplicates(List<MemberReport> reports) {
         List<String> errors = reports.stream()
                 .filter(report -> report.id() == null)
                 .map(report -> Objects.requireNonNull(report.endpoint()).name() + ": " + report.error())
@@ -90,7 +90,7 @@ final class Observations {
                 status == null ? silence(report) : new Observation.Answer(Vitals.of(status), differsFromLeader, lag));
     }
 
-    private Observation.Silence silence(MemberReport report) {
+    Observation.Silence silence(MemberReport report) {
         String error = String.valueOf(report.error());
         return wasAsked(report)
                 ? new Observation.Silence(error, isLearnerInSync(report))

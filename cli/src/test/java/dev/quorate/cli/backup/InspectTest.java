@@ -153,6 +153,34 @@ class InspectTest {
     }
 
     @Test
+    void offeredZxidsLieBeforeWholeDeletes() throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder.resolve("whole"), 1);
+                var client = Clients.connect(ensemble.clientAddress(1))) {
+            for (String path : List.of("/q", "/q/done", "/q/a", "/q/b")) {
+                Clients.createZnode(client, path, "");
+            }
+            long beforeDone = client.exists("/q/b", false).getCzxid();
+            client.delete("/q/done", -1);
+            Clients.createZnode(client, "/q/c", "");
+            long beforeDelete = client.exists("/q/c", false).getCzxid();
+            for (String path : List.of("/q/a", "/q/b", "/q/c", "/q")) {
+                client.delete(path, -1);
+            }
+
+            assertThat(ensemble.cli()
+                            .ok("inspect", "--deletes", "--path", "/q/c")
+                            .err())
+                    .contains("part of a delete of 4 znodes in /q", "deleted 1 more znode in /q")
+                    .contains("To include them: quorate backup before.qbk --at 0x%x".formatted(beforeDone))
+                    .endsWith("the first of these deletes: quorate backup before.qbk --at 0x%x\n"
+                            .formatted(beforeDelete));
+            assertThat(ensemble.cli().ok("inspect", "--deletes").err())
+                    .contains("burst, of 4 znodes in /q: quorate backup before.qbk --at 0x%x".formatted(beforeDelete))
+                    .endsWith("--at 0x%x\n".formatted(beforeDone));
+        }
+    }
+
+    @Test
     void damageIsReportedAndNeverBackedUpSilently() throws IOException {
         for (Path snapshot : find("snapshot-")) {
             Clients.flipBit(snapshot, 40);

@@ -179,7 +179,8 @@ class PointInTimeTest {
 
         assertThat(cli.ok(line("restore", folder.resolve("backup"), "--path", "/queue"))
                         .err())
-                .isEmpty();
+                .contains("3 times below /queue")
+                .doesNotContain("Warning");
 
         createZnode(client, "/queue/item-", "", CreateMode.PERSISTENT_SEQUENTIAL);
         assertThat(client.getChildren("/queue", false)).containsExactlyInAnyOrder("item-0000000003", "item-0000000004");
@@ -205,7 +206,7 @@ class PointInTimeTest {
                 .isEmpty();
         assertThat(cli.ok(line("restore", backup, "--path", "/busy", "--to", "/busy-copy"))
                         .err())
-                .containsPattern("about 10,?000 times, most often below /busy-copy.* 20,?000 events");
+                .containsPattern("Warning: .* 10,000 times below /busy-copy.* 20,?000 events");
     }
 
     @Test

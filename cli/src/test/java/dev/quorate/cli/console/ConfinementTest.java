@@ -110,7 +110,7 @@ class ConfinementTest {
             assertThat(tenant.at("/znodes").toString()).isEqualTo("{\"used\":1.0,\"limit\":2.0}");
             assertThat(tenant.at("/refused").asInt()).isEqualTo(1);
 
-            JsonNode undo = console.call("preview-undo", Map.of("path", "/apps", "zxid", beforeDelete));
+            JsonNode undo = console.call("preview-subtree", Map.of("path", "/apps", "zxid", beforeDelete, "timeMs", 0));
             assertThat(undo.at("/counts/unreadable").asInt()).isEqualTo(2);
             assertThat(undo.get("denied")).singleElement().asString().contains("/apps/kafka belongs to tenant kafka");
 

@@ -48,6 +48,7 @@ class ConsoleBrowserTest {
             beforeMigration.writeData();
             application.writeData();
             application.writeMarkup();
+            application.writeAccidents();
             application.writeTenant(ensemble.cli(), folder);
             application.startClients();
             application.startSlowClient(ensemble.socketAddress(2));
@@ -55,7 +56,7 @@ class ConsoleBrowserTest {
                     folder,
                     ensemble,
                     Map.of("TEST_ZOOKEEPER", zooKeeper.connectString()),
-                    FULL || TITLE != null ? "(edits|pages|safety).spec" : "--grep=@smoke",
+                    FULL || TITLE != null ? "(edits|pages|safety|undo).spec" : "--grep=@smoke",
                     "pages");
         }
     }

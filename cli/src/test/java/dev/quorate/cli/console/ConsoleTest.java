@@ -115,11 +115,18 @@ class ConsoleTest {
         try (var limited =
                 new RunningConsole(ensemble.cli().env("QUORATE_TOKEN", "").start("ui"))) {
             var writes = Map.of(
-                    "create", Map.of("path", "/new", "content", "", "acl", List.of()),
-                    "set-data", Map.of("path", "/kept", "czxid", "0x1", "version", 0, "content", "", "gzip", false),
-                    "set-acl", Map.of("path", "/kept", "czxid", "0x1", "aversion", 0, "acl", List.of()),
-                    "delete", Map.of("path", "/kept", "newestCzxid", "0xfffffffff", "job", ""),
-                    "undo", Map.of("path", "/kept", "zxid", "0x1", "overwrite", true, "fingerprint", "", "job", ""));
+                    "create",
+                    Map.of("path", "/new", "content", "", "acl", List.of()),
+                    "set-data",
+                    Map.of("path", "/kept", "czxid", "0x1", "version", 0, "content", "", "gzip", false),
+                    "set-acl",
+                    Map.of("path", "/kept", "czxid", "0x1", "aversion", 0, "acl", List.of()),
+                    "delete",
+                    Map.of("path", "/kept", "newestCzxid", "0xfffffffff", "job", ""),
+                    "undo",
+                    Map.of("plan", "", "overwrite", true, "job", ""),
+                    "preview-delete",
+                    Map.of("path", "/kept"));
             for (var write : writes.entrySet()) {
                 assertThat(limited.failure(write.getKey(), write.getValue())).contains("read-only");
             }
@@ -139,8 +146,8 @@ class ConsoleTest {
                 .contains("--port");
     }
 
-    private static Map<String, ?> query(String path, String toZxid) {
-        return Map.of("path", path, "sinceMs", 0, "toZxid", toZxid, "kinds", ZnodeChange.Kind.values(), "session", "");
+    private static Map<String, ?> query(String path, String before) {
+        return Map.of("path", path, "sinceMs", 0, "before", before, "kinds", ZnodeChange.Kind.values(), "session", "");
     }
 
     private List<String> history(String path) throws Exception {
@@ -218,17 +225,68 @@ class ConsoleTest {
         }
         JsonNode first = console.call("history", query("/paged", ""));
         JsonNode second =
-                console.call("history", query("/paged", first.get("olderZxid").asText()));
-        assertThat(first.get("changes")).hasSize(180);
-        assertThat(second.get("changes")).hasSize(91);
-        assertThat(second.get("olderZxid").isNull()).isTrue();
+                console.call("history", query("/paged", first.get("older").asText()));
+        assertThat(first.get("changes")).hasSize(200);
+        assertThat(first.get("matches").asInt()).isEqualTo(271);
+        assertThat(second.get("changes")).hasSize(71);
+        assertThat(second.get("older").isNull()).isTrue();
+    }
+
+    @Test
+    void olderPageThatIsReadAgainRepeatsNoPartOfADelete() throws Exception {
+        createZnode(client, "/repeated/busy", EMPTY);
+        createZnode(client, "/repeated/old/a", EMPTY);
+        client.delete("/repeated/old/a", -1);
+        client.multi(Collections.nCopies(199, Op.setData("/repeated/busy", EMPTY, -1)));
+        client.delete("/repeated/old", -1);
+        String older =
+                console.call("history", query("/repeated", "")).get("older").asText();
+        console.call("history", query("/evicts-the-pages", ""));
+
+        assertThat(console.call("history", query("/repeated", older)).findValuesAsText("kind"))
+                .containsExactly("CREATE", "CREATE", "CREATE", "CREATE");
+    }
+
+    @Test
+    void previewStatesTheCountersAndHistoryHidesTheirSteps() throws Exception {
+        for (String parent : List.of("/counted/ids", "/counted/named")) {
+            createZnode(client, parent, EMPTY);
+            for (int i = 0; i < 30; i++) {
+                client.delete(
+                        client.create(parent + "/", EMPTY, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL), -1);
+            }
+        }
+        createZnode(client, "/counted/named/a", EMPTY);
+        ensemble.cli().ok("delete", "-ry", "/counted");
+        int rows = history("/counted").size();
+
+        JsonNode preview = console.previewNewest("/counted");
+        assertThat(preview.at("/counts/counterSteps").asInt()).isEqualTo(30);
+        assertThat(preview.get("counters").toString())
+                .contains("30 times below /counted/ids", "not advanced for /counted/named");
+        assertThat(console.call("undo", undo(preview, false)).get("remarks").toString())
+                .contains("/counted/named");
+        assertThat(client.exists("/counted/ids", false).getCversion()).isEqualTo(60);
+        assertThat(history("/counted")).hasSize(rows + 4);
+    }
+
+    @Test
+    void subtreeFromTheMiddleOfADeleteSaysSo() throws Exception {
+        createZnode(client, "/middle/a", EMPTY);
+        client.delete("/middle/a", -1);
+        String zxid = "0x" + Long.toHexString(client.exists("/middle", false).getPzxid());
+        client.delete("/middle", -1);
+
+        assertThat(console.call("preview-subtree", moment("/middle", zxid))
+                        .get("justDeleted")
+                        .asInt())
+                .isEqualTo(1);
     }
 
     @Test
     void olderPagesAndTheUndoNeedTheTokenButNoFurtherReplay(@TempDir Path folder) throws Exception {
         createZnode(client, "/ballast", new byte[900_000]);
         createZnode(client, "/replayed/once/a", "good".getBytes(UTF_8));
-        String zxid = czxid("/replayed/once/a");
         client.multi(Collections.nCopies(199, Op.setData("/replayed/once", EMPTY, -1)));
         ZKUtil.deleteRecursive(client, "/replayed");
         Path token = Files.writeString(folder.resolve("token"), InProcessEnsemble.TOKEN);
@@ -236,17 +294,14 @@ class ConsoleTest {
         try (var relay = Relay.cutting(ensemble.adminAddress(1), 800_000, cutting::get);
                 var own = new RunningConsole(
                         ensemble.cli().start("ui", "--allow-writes", "-e", relay.address(), "--token-file=" + token))) {
+            var undo = undo(own.previewNewest("/replayed/once/a"), false);
             var older = query(
                     "/replayed",
-                    own.call("history", query("/replayed", "")).get("olderZxid").asText());
-            var moment = Map.of("path", "/replayed/once", "zxid", zxid);
-            var undo = new HashMap<String, Object>(moment);
-            undo.put("fingerprint", own.call("preview-undo", moment).get("fingerprint"));
-            undo.putAll(Map.of("overwrite", false, "job", ""));
+                    own.call("history", query("/replayed", "")).get("older").asText());
 
             Files.writeString(token, "revoked");
             assertThat(own.failure("history", older)).startsWith("DENIED");
-            assertThat(own.failure("preview-undo", moment)).startsWith("DENIED");
+            assertThat(own.failure("undo", undo)).startsWith("DENIED");
             Files.writeString(token, InProcessEnsemble.TOKEN);
 
             cutting.set(true);
@@ -255,15 +310,14 @@ class ConsoleTest {
             assertThat(client.getData("/replayed/once/a", false, null))
                     .asString(UTF_8)
                     .isEqualTo("good");
-            assertThat(own.call("preview-undo", moment).at("/counts/missing").asInt())
-                    .isZero();
+            assertThat(own.failure("undo", undo)).contains("the preview has expired");
             assertThat(own.failure("history", query("/replayed", ""))).contains("Cannot read the history");
         }
     }
 
     @Test
     void repeatedQueryForSessionsFetchesThemAgain() throws Exception {
-        var query = Map.of("filter", "newcomer", "order", "NEWEST", "offset", 0);
+        var query = Map.of("filter", "newcomer ", "order", "NEWEST", "offset", 0);
         assertThat(console.call("sessions", query).get("rows")).isEmpty();
         application.connect("newcomer").exists("/", false);
         assertThat(console.call("sessions", query).get("rows")).hasSize(1);
@@ -280,24 +334,9 @@ class ConsoleTest {
                 .contains("Nothing was deleted");
 
         client.setData("/seen/a", "bad".getBytes(UTF_8), -1);
-        String fingerprint = console.call("preview-undo", Map.of("path", "/seen", "zxid", newest))
-                .get("fingerprint")
-                .asText();
+        var undo = undo(console.previewNewest("/seen/a"), true);
         client.setData("/seen/a", "repaired".getBytes(UTF_8), -1);
-        assertThat(console.failure(
-                        "undo",
-                        Map.of(
-                                "path",
-                                "/seen",
-                                "zxid",
-                                newest,
-                                "overwrite",
-                                true,
-                                "fingerprint",
-                                fingerprint,
-                                "job",
-                                "")))
-                .contains("Nothing was restored");
+        assertThat(console.failure("undo", undo)).contains("Nothing was restored");
         assertThat(client.getData("/seen/a", false, null)).asString(UTF_8).isEqualTo("repaired");
 
         ZKUtil.deleteRecursive(client, "/seen");
@@ -308,6 +347,14 @@ class ConsoleTest {
                 .contains("created again");
     }
 
+    private static Map<String, ?> undo(JsonNode preview, boolean overwrite) {
+        return Map.of("plan", preview.get("plan"), "overwrite", overwrite, "job", "");
+    }
+
+    private static Map<String, ?> moment(String path, String zxid) {
+        return Map.of("path", path, "zxid", zxid, "timeMs", System.currentTimeMillis());
+    }
+
     private String czxid(String path) throws Exception {
         return "0x" + Long.toHexString(client.exists(path, false).getCzxid());
     }
@@ -316,17 +363,19 @@ class ConsoleTest {
     void undoCreatesNothingThatItsPreviewDidNotList() throws Exception {
         createZnode(client, "/listed/a", EMPTY);
         createZnode(client, "/listed/b", EMPTY);
-        var request = new HashMap<String, Object>(Map.of("path", "/listed", "zxid", czxid("/listed/b")));
+        createZnode(client, "/listed/c", EMPTY);
+        var before = moment("/listed", czxid("/listed/c"));
         client.delete("/listed/a", -1);
-        JsonNode stale = console.call("preview-undo", request).get("fingerprint");
+        client.delete("/listed/c", -1);
+        JsonNode preview = console.call("preview-subtree", before);
         client.delete("/listed/b", -1);
-        JsonNode current = console.call("preview-undo", request).get("fingerprint");
-        client.setData("/listed", "not to be overwritten".getBytes(UTF_8), -1);
+        createZnode(client, "/listed/c", "newer".getBytes(UTF_8));
 
-        request.putAll(Map.of("overwrite", false, "job", "", "fingerprint", stale));
-        assertThat(console.failure("undo", request)).contains("Nothing was restored");
-        request.put("fingerprint", current);
-        assertThat(console.call("undo", request).get("created").asInt()).isEqualTo(2);
+        JsonNode done = console.call("undo", undo(preview, false));
+        assertThat(done.get("created").asInt()).isEqualTo(1);
+        assertThat(done.get("remarks").toString()).contains("kept 1 znode that another client created");
+        assertThat(client.getChildren("/listed", false)).containsExactlyInAnyOrder("a", "c");
+        assertThat(client.getData("/listed/c", false, null)).asString(UTF_8).isEqualTo("newer");
     }
 
     @Test
@@ -403,6 +452,22 @@ class ConsoleTest {
     }
 
     @Test
+    void writerOfLargeValuesRanksAboveAMoreFrequentReader() throws Exception {
+        createZnode(client, "/heavy", EMPTY);
+        try (var load = new ExampleApplication(ensemble.clientAddress(1))) {
+            ZooKeeper writer = load.connect("writer");
+            load.repeat(Duration.ofMillis(20), () -> client.exists("/", false));
+            load.repeat(Duration.ofMillis(500), () -> writer.setData("/heavy", new byte[300_000], -1));
+            await().atMost(InProcessEnsemble.LIMIT).untilAsserted(() -> {
+                JsonNode sample = console.call("load", Map.of()).get("sample");
+                assertThat(sample.at("/paths/0/path").asText()).isEqualTo("/heavy");
+                assertThat(sample.at("/paths/1/reads").asInt()).isGreaterThan(5);
+                assertThat(sample.at("/clients/0/writtenBytes").asInt()).isGreaterThanOrEqualTo(300_000);
+            });
+        }
+    }
+
+    @Test
     void undoTakesNoHiddenHashForAChangeOfTheAcl() throws Exception {
         var acl = new ArrayList<>(List.of(
                 new ACL(ZooDefs.Perms.ALL & ~ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE),
@@ -411,21 +476,10 @@ class ConsoleTest {
         String before = "0x" + Long.toHexString(client.exists("/masked", false).getCzxid());
         client.setData("/masked", EMPTY, -1);
 
-        JsonNode preview = console.call("preview-undo", Map.of("path", "/masked", "zxid", before));
-        assertThat(preview.at("/differences/0/otherAcl").toString()).isEqualTo("false");
-        console.call(
-                "undo",
-                Map.of(
-                        "path",
-                        "/masked",
-                        "zxid",
-                        before,
-                        "overwrite",
-                        true,
-                        "fingerprint",
-                        preview.get("fingerprint").asText(),
-                        "job",
-                        ""));
+        JsonNode preview = console.call("preview-subtree", moment("/masked", before));
+        assertThat(preview.at("/writes/0/acl").toString()).isEqualTo("false");
+        assertThat(preview.toString()).contains("digest:bob:cdrwa").doesNotContain("HASH");
+        console.call("undo", undo(preview, true));
         assertThat(client.getData("/masked", false, null)).asString(UTF_8).isEqualTo("good");
     }
 
@@ -435,9 +489,7 @@ class ConsoleTest {
         String before = "0x" + Long.toHexString(ensemble.status(1).appliedZxid());
         ensemble.cli().ok("tenant", "gone", "--delete", "--delete-data", "--yes");
 
-        assertThat(console.failure(
-                        "undo",
-                        Map.of("path", "/gone", "zxid", before, "overwrite", false, "fingerprint", "", "job", "")))
+        assertThat(console.failure("undo", undo(console.call("preview-subtree", moment("/gone", before)), false)))
                 .contains("Nothing was restored", "of tenant gone");
         assertThat(client.exists("/gone", false)).isNull();
     }
@@ -448,8 +500,7 @@ class ConsoleTest {
         String zxid = "0x" + Long.toHexString(client.exists("/ours", false).getCzxid());
         try (var other = new InProcessEnsemble(folder, 1);
                 var mixed = new RunningConsole(ensemble.cli().start("ui", "--server", other.clientAddress(1)))) {
-            assertThat(mixed.failure("preview-undo", Map.of("path", "/ours", "zxid", zxid)))
-                    .contains("different ensembles");
+            assertThat(mixed.failure("preview-subtree", moment("/ours", zxid))).contains("different ensembles");
         }
     }
 
@@ -520,9 +571,9 @@ class ConsoleTest {
     void memberThatWasSilentHasNotCaughtUpForThatReason() throws Exception {
         var timeline = new Timeline();
         timeline.onLag(0, Set.of(2));
-        timeline.onPoll(2_000, List.of(new MemberReport(2, null, null, "timed out")), null, Map.of());
+        timeline.onPoll(2_000, List.of(new MemberReport(2, null, null, "timed out")), Set.of(), null, Map.of());
         var back = new MemberReport(2, new Endpoint("any", console.origin), status(2, "[]"), null);
-        timeline.onPoll(20_000, List.of(back), null, Map.of());
+        timeline.onPoll(20_000, List.of(back), Set.of(), null, Map.of());
         timeline.onLag(20_000, Set.of());
 
         assertThat(timeline.events())
@@ -537,9 +588,9 @@ class ConsoleTest {
         MemberStatus leader = status(2, "[]");
         var reports = List.of(new MemberReport(2, new Endpoint("any", console.origin), leader, null));
         var metrics = Map.of(2, MemberMetrics.parse(12_000, "uptime 9000\nleader_uptime 7000"));
-        timeline.onPoll(10_000, reports, leader, Map.of());
-        timeline.onPoll(12_000, reports, leader, metrics);
-        timeline.onPoll(14_000, reports, leader, metrics);
+        timeline.onPoll(10_000, reports, Set.of(), leader, Map.of());
+        timeline.onPoll(12_000, reports, Set.of(), leader, metrics);
+        timeline.onPoll(14_000, reports, Set.of(), leader, metrics);
 
         assertThat(timeline.events())
                 .map(event -> event.timeMs() + " " + event.text())

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.CreateMode.EPHEMERAL;
 import static org.apache.zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
+import static org.apache.zookeeper.CreateMode.PERSISTENT_SEQUENTIAL;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
 import dev.quorate.cli.Cli;
@@ -121,6 +122,26 @@ final class ExampleApplication implements AutoCloseable {
         createZnode(client, "/markup/" + MARKUP, (MARKUP + "<script>alert(2)</script>").getBytes(UTF_8));
         createZnode(client, "/reordered/a\u202etxt.exe", "one\u202etwo\nthree".getBytes(UTF_8));
         client.create("/markup/" + MARKUP + "/_c_1-lock-", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
+    }
+
+    /** Deletes a subtree recursively, and then a queue from which the same session has taken three jobs. */
+    void writeAccidents() throws KeeperException, InterruptedException {
+        ZooKeeper client = connect("worker");
+        for (String path : List.of("db/k1", "db/k2", "web/k1", "web/k2")) {
+            createZnode(client, "/accidents/tree/" + path, path.getBytes(UTF_8));
+        }
+        ZKUtil.deleteRecursive(client, "/accidents/tree");
+
+        ZooKeeper consumer = connect("consumer");
+        createZnode(client, "/accidents/queue", new byte[0]);
+        for (int i = 0; i < 5; i++) {
+            String job = client.create("/accidents/queue/job-", new byte[1], OPEN_ACL_UNSAFE, PERSISTENT_SEQUENTIAL);
+            if (i < 3) {
+                consumer.delete(job, -1);
+            }
+        }
+        consumer.sync("/");
+        ZKUtil.deleteRecursive(consumer, "/accidents/queue");
     }
 
     /** Starts the services, which register and queue for locks, and the clients that cause the load. */

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
 
 /** Runs {@code quorate ui} in this process, and calls it as its pages do. */
@@ -55,6 +56,24 @@ final class RunningConsole implements AutoCloseable {
         JsonNode line = lastLine(name, request);
         assertThat(line.has("result")).as("%s", line).isTrue();
         return line.get("result");
+    }
+
+    /** Previews the undo of the newest delete or write in a subtree. */
+    JsonNode previewNewest(String path) throws IOException, InterruptedException {
+        var kinds = List.of("DELETE", "DELETE_CHILDREN", "SET_DATA");
+        JsonNode row = call("history", Map.of("path", path, "sinceMs", 0, "before", "", "kinds", kinds, "session", ""))
+                .at("/changes/0");
+        return call(
+                "preview-undo",
+                Map.of(
+                        "id",
+                        row.get("id"),
+                        "session",
+                        row.at("/author/session"),
+                        "fromMs",
+                        row.get("firstTimeMs"),
+                        "withEarlier",
+                        false));
     }
 
     /** Returns the code and the message of a call that must fail. */

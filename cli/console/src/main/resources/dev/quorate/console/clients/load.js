@@ -1,22 +1,23 @@
 // The busiest clients and paths.
 import { el } from '../core/dom.js';
-import { number } from '../logic/format.js';
+import { bytes, NONE, number } from '../logic/format.js';
 import { badge, bar, card, clientName, legend, pathLink, sessionLink, table } from '../widgets/controls.js';
 import { blank, polled } from '../widgets/states.js';
 /** @import { VNodeChild } from '/lib/vue.js' */
 /** @import { Column } from '../widgets/controls.js' */
 /** @import { Task } from '../core/task.js' */
-/** @import { Counts, Load } from '../core/types.js' */
+/** @import { Load, Ranked } from '../core/types.js' */
 
 /** @type {Column[]} */
 const RATE_COLUMNS = [
-  { title: 'Share', width: '84px' },
+  { title: 'Share', width: '60px' },
   { title: 'Reads/s', numeric: true, width: '72px' },
-  { title: 'Writes/s', numeric: true, width: '84px' },
+  { title: 'Writes/s', numeric: true, width: '72px' },
+  { title: 'Written/s', numeric: true, width: '92px' },
 ];
 
-/** @param {Counts} counts @param {Load['sample']} sample */
-function rateCells({ reads, writes }, sample) {
+/** @param {Ranked} counts @param {Load['sample']} sample */
+function rateCells({ reads, writes, writtenBytes }, sample) {
   const all = sample.reads + sample.writes;
   return [
     el(
@@ -26,6 +27,11 @@ function rateCells({ reads, writes }, sample) {
     ),
     [reads, writes].map((value) =>
       el('td.numeric', { class: { faint: value === 0 } }, number((1000 * value) / sample.durationMs)),
+    ),
+    el(
+      'td.numeric',
+      { class: { faint: !writtenBytes } },
+      writtenBytes === null ? NONE : bytes((1000 * writtenBytes) / sample.durationMs),
     ),
   ];
 }
@@ -64,7 +70,7 @@ const pathsTable = ({ sample }) => [
   sample.paths.length > 0 &&
     el(
       'footer',
-      'A parent includes load that is spread over ten or more children. ',
+      'A parent includes load that is spread over ten or more children. Each KiB written ranks as one operation. ',
       sample.approximate && 'There are so many paths that these rates may be too low.',
     ),
 ];

@@ -3,6 +3,7 @@ import { ref, watch } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { route, setQuery } from '../core/router.js';
+import { isOutdated } from '../core/store.js';
 import { usePoll } from '../core/task.js';
 import { number, sentence } from '../logic/format.js';
 import { button, choice, input } from '../widgets/controls.js';
@@ -48,6 +49,7 @@ export const clientsPage = component([], () => {
 
   return () => {
     const tab = route.value.query.tab ?? 'sessions';
+    const halt = paused.value ? 'Paused' : (load.failure || isOutdated()) && 'Not current';
     const remarks = new Set([sessions, load, slow].flatMap((task) => task.result?.remarks ?? []));
     return (
       missingRequirement(
@@ -61,8 +63,8 @@ export const clientsPage = component([], () => {
             [...remarks].map((remark) => el('p', sentence(remark))),
           ),
         loadCards(load, [
-          el('i.dot', { class: paused.value ? 'warn' : 'good' }),
-          el('span.muted', paused.value ? 'Paused' : 'Sampled for 1 s, every 3 s'),
+          el('i.dot', { class: halt ? 'warn' : 'good' }),
+          el('span.muted', halt || 'Sampled for 1 s, every 3 s'),
           button(paused.value ? 'Resume' : 'Pause', () => (paused.value = !paused.value)),
         ]),
         el(

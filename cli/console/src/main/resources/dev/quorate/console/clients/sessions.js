@@ -121,14 +121,14 @@ const contender = ({ path, client }) =>
     ? el('li', sessionLink(client.sessionId), who(client))
     : el('li', badge('no listed session', 'warn', 'A lock that is not ephemeral outlives its session'), pathLink(path));
 
-/** @param {Contender[]} first @param {number} total */
-const contenders = (first, total) =>
+/** @param {Contender[]} first @param {number} total @param {string} none */
+const contenders = (first, total, none) =>
   el(
     'td',
     el(
       'ul.contenders',
       first.map(contender),
-      total === 0 && el('li.muted', 'No session'),
+      total === 0 && el('li.muted', none),
       total > first.length && el('li.muted', `and ${number(total - first.length)} more`),
     ),
   );
@@ -138,11 +138,13 @@ export const locksTable = ({ locks, unchecked }, filter) => [
   unchecked.length > 0 &&
     notice(
       'warn',
-      el('b', 'A semaphore or a holder of kazoo may be missing. '),
+      el('b', 'A semaphore of kazoo may be missing, and the first in line may hold a lock. '),
       `The console could not check some znodes, such as ${unchecked.join(', ')}. Its login must be able to read them.`,
     ),
   locks.length === 0
-    ? blank('lock', filter ? 'No lock matches' : 'No locks', 'No session holds a lock of Curator or kazoo.')
+    ? filter.trim()
+      ? blank('lock', 'No lock matches', 'No lock has this path or session.')
+      : blank('lock', 'No locks', 'No session holds a lock of Curator or kazoo with an ephemeral znode.')
     : table(
         [
           { title: 'Lock, semaphore or election' },
@@ -150,7 +152,12 @@ export const locksTable = ({ locks, unchecked }, filter) => [
           { title: 'Waiting, in order', width: '36%' },
         ],
         locks.map(({ path, holders, holding, waiters, waiting }) =>
-          el('tr.tall', el('td', pathLink(path)), contenders(holders, holding), contenders(waiters, waiting)),
+          el(
+            'tr.tall',
+            el('td', pathLink(path)),
+            contenders(holders, holding, 'None that is known'),
+            contenders(waiters, waiting, 'No session'),
+          ),
         ),
       ),
   el('footer', 'Locks are recognized by the names that the recipes of Curator and kazoo give their ephemeral znodes.'),

@@ -3,6 +3,11 @@ import { ref } from '/lib/vue.js';
 /** @import { Calls, Failure, FailureCode, Progress } from './types.js' */
 
 const KEY = 'quorate.key';
+const NO_ANSWER = 'The console does not answer';
+const MAX_SILENCE_MS = 10_000;
+
+/** Runs from the first call that follows the server's last line. A running call gets several lines each second. */
+let silence = /** @type {ReturnType<typeof setTimeout> | undefined} */ (undefined);
 
 /** Set while the server refuses this browser, or does not answer. */
 export const serverFailure = ref(/** @type {Failure | null} */ (null));
@@ -30,6 +35,16 @@ function post(name, secret, body, signal) {
   return fetch(`/api/${name}`, { method: 'POST', headers: { Authorization: `Bearer ${secret}` }, body, signal });
 }
 
+function expectAnswer() {
+  silence ??= setTimeout(() => (serverFailure.value ??= new CallError('STOPPED', NO_ANSWER)), MAX_SILENCE_MS);
+}
+
+function onAnswer() {
+  clearTimeout(silence);
+  silence = undefined;
+  serverFailure.value = null;
+}
+
 /** @typedef {{ signal?: AbortSignal, onProgress?: (progress: Progress) => void }} CallOptions */
 
 /**
@@ -40,21 +55,23 @@ function post(name, secret, body, signal) {
  */
 export async function call(name, request, { signal, onProgress } = {}) {
   try {
+    expectAnswer();
     const response = await post(name, localStorage.getItem(KEY) ?? '', JSON.stringify(request), signal);
     if (!response.ok || !response.body) {
       throw new CallError(response.status === 401 ? 'SIGNED_OUT' : 'FAILED', await response.text());
     }
-    serverFailure.value = null;
     for await (const line of lines(response.body)) {
+      onAnswer();
       const message = JSON.parse(line);
       if ('error' in message) throw new CallError(message.error.code, message.error.message);
       if ('result' in message) return message.result;
+      expectAnswer();
       onProgress?.(message.progress);
     }
     throw new Error('The response has no result');
   } catch (thrown) {
     if (signal?.aborted) throw new CallError('CANCELLED', 'You have cancelled this');
-    const failure = thrown instanceof CallError ? thrown : new CallError('STOPPED', 'The console does not answer');
+    const failure = thrown instanceof CallError ? thrown : new CallError('STOPPED', NO_ANSWER);
     if (failure.code === 'STOPPED' || failure.code === 'SIGNED_OUT') serverFailure.value = failure;
     throw failure;
   }

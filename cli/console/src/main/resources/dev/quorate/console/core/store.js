@@ -1,6 +1,6 @@
 // The state that all pages share.
 import { reactive, ref, shallowRef, watchEffect } from '/lib/vue.js';
-import { call } from './api.js';
+import { call, serverFailure } from './api.js';
 /** @import { CallOptions } from './api.js' */
 /** @import { About, Overview } from './types.js' */
 
@@ -9,6 +9,8 @@ const THEME = 'quorate.theme';
 
 export const about = shallowRef(/** @type {About | null} */ (null));
 export const overview = shallowRef(/** @type {Overview | null} */ (null));
+/** Returns whether the ensemble may have changed without the pages showing it. */
+export const isOutdated = () => Boolean(serverFailure.value || overview.value?.stale);
 export const toast = ref('');
 /** The outcomes of writes whose dialog is gone, by job. Each stays until the user dismisses it. */
 export const warnings = reactive(/** @type {Map<string, string>} */ (new Map()));
@@ -31,7 +33,7 @@ export async function refreshOverview(options) {
     call('overview', { timeMs: known.at(-1)?.timeMs ?? 0 }, options),
   ]);
   about.value = info;
-  if (next.timeMs !== overview.value?.timeMs) {
+  if (next.timeMs !== overview.value?.timeMs || next.stale !== overview.value.stale) {
     const kept = known.filter((sample) => sample.timeMs > next.timeMs - KEPT_MS && sample.timeMs <= next.timeMs);
     overview.value = { ...next, samples: [...kept, ...next.samples] };
   }

@@ -44,6 +44,8 @@ export type Member = {
     error: string | null;
     status: MemberStatus | null;
   };
+  asked: boolean;
+  servesAnyway: boolean;
   requestsPerSecond: number | null;
   fsyncMs: number | null;
 };
@@ -95,6 +97,7 @@ export type OperatorView = {
 export type Overview = {
   timeMs: number;
   watchedSinceMs: number;
+  stale: boolean;
   failure: Failure | null;
   members: Member[];
   level: 'healthy' | 'unready' | 'warning' | 'critical';
@@ -137,30 +140,42 @@ export type DeletePreview = { znodes: number; bytes: number; ephemerals: number;
 
 export type ChangeKind = 'CREATE' | 'SET_DATA' | 'SET_ACL' | 'DELETE' | 'DELETE_CHILDREN';
 export type Side = { value: Value | null; acl: string[] };
+export type Earlier = { path: string; znodes: number; undoZxid: string; timeMs: number; cut: boolean };
 export type Change = {
+  id: string;
   zxid: string;
   undoZxid: string;
+  firstTimeMs: number;
   timeMs: number;
   author: { session: string; client: string; identities: string[] };
   kind: ChangeKind;
   operation: string;
   path: string;
   znodes: number;
+  restorable: boolean;
   before: Side | null;
   after: Side | null;
+  cut: boolean;
+  earlier: Earlier | null;
+  otherSession: string | null;
 };
-export type ChangePage = { changes: Change[]; matches: number; olderZxid: string | null; logStartMs: number | null };
-export type Difference = {
+export type ChangePage = { changes: Change[]; matches: number; older: string | null; logStartMs: number | null };
+export type Write = {
   path: string;
   missing: boolean;
-  otherAcl: boolean;
-  past: Value | null;
-  present: Value | null;
+  data: boolean;
+  acl: boolean;
+  past: Side;
+  present: Side | null;
+  lostMs: number | null;
 };
 export type UndoPreview = {
-  counts: { missing: number; changed: number; unchanged: number; ephemerals: number; unreadable: number };
-  fingerprint: string;
-  differences: Difference[];
+  plan: string;
+  change: Change | null;
+  justDeleted: number;
+  counts: Record<'missing' | 'changed' | 'unchanged' | 'ephemerals' | 'unreadable' | 'counterSteps', number>;
+  writes: Write[];
+  counters: string[];
   denied: string[];
 };
 
@@ -180,12 +195,13 @@ export type Contender = { path: string; client: Client | null };
 export type Lock = { path: string; holders: Contender[]; holding: number; waiters: Contender[]; waiting: number };
 export type Sessions = Page & { rows: SessionRow[]; locks: Lock[]; unchecked: string[]; remarks: string[] };
 export type Counts = { reads: number; writes: number };
+export type Ranked = Counts & { writtenBytes: number | null };
 export type Load = {
   sample: Counts & {
     durationMs: number;
     approximate: boolean;
-    clients: (Counts & { member: number; sessionId: string; address: string })[];
-    paths: (Counts & { path: string })[];
+    clients: (Ranked & { member: number; sessionId: string; address: string })[];
+    paths: (Ranked & { path: string })[];
   };
   clients: Record<string, Client | undefined>;
   remarks: string[];
@@ -215,7 +231,7 @@ export type Calls = {
   znode: [{ path: string; knownMzxid: string }, Znode];
   search: [{ path: string; text: string; inData: boolean }, Matches];
   usage: [{ path: string }, { top: Space; denied: string[] }];
-  history: [{ path: string; sinceMs: number; toZxid: string; kinds: ChangeKind[]; session: string }, ChangePage];
+  history: [{ path: string; sinceMs: number; before: string; kinds: ChangeKind[]; session: string }, ChangePage];
   sessions: [{ filter: string; order: SessionOrder; offset: number }, Sessions];
   load: [object, Load];
   slow: [object, Slow];
@@ -225,9 +241,10 @@ export type Calls = {
   'preview-delete': [{ path: string }, DeletePreview];
   delete: [{ path: string; newestCzxid: string; job: string }, { znodes: number }];
   stop: [{ job: string }, boolean];
-  'preview-undo': [{ path: string; zxid: string }, UndoPreview];
+  'preview-undo': [{ id: string; session: string; fromMs: number; withEarlier: boolean }, UndoPreview];
+  'preview-subtree': [{ path: string; zxid: string; timeMs: number }, UndoPreview];
   undo: [
-    { path: string; zxid: string; overwrite: boolean; fingerprint: string; job: string },
-    { created: number; overwritten: number },
+    { plan: string; overwrite: boolean; job: string },
+    { created: number; overwritten: number; remarks: string[] },
   ];
 };

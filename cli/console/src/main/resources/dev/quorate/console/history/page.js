@@ -44,6 +44,7 @@ const CAUSES = {
   closeSession: 'its session was closed',
   deleteContainer: 'an empty container, or an expired TTL',
 };
+const CUT = 'This delete may have begun before the period or the retained log. Its preview reads further back.';
 const NEWEST = { until: '', since: '' };
 const COLUMNS = [
   { title: '', width: '36px' },
@@ -65,15 +66,19 @@ function remark({ kind, operation, znodes, before, after }) {
 
 /** @param {Change} change @param {() => unknown} onUndo */
 function details(change, onUndo) {
-  const { kind, before, after, author, operation } = change;
-  const restorable = kind !== 'CREATE' && !operation.endsWith('Session');
+  const { kind, before, after, author, operation, restorable } = change;
   return el(
     '.stack',
     kind === 'SET_ACL'
       ? linesDiff(before?.acl ?? [], after?.acl ?? [])
       : before || after
         ? valueDiff({ before: before?.value ?? null, after: after?.value ?? null })
-        : el('p', `One session deleted ${count(change.znodes, 'znode')}. The preview lists them, with their data.`),
+        : el(
+            'p',
+            restorable
+              ? `One session deleted ${count(change.znodes, 'znode')}. The preview lists them, with their data.`
+              : `All ${count(change.znodes, 'znode')} were ephemeral, so no undo restores them.`,
+          ),
     el(
       '.row',
       restorable && button('Preview the undo', onUndo, { icon: 'undo' }),
@@ -84,7 +89,7 @@ function details(change, onUndo) {
 }
 
 /** Says where the list ends, and why. @param {ChangePage} page @param {number} sinceMs */
-function end({ changes, matches, olderZxid, logStartMs }, sinceMs) {
+function end({ changes, matches, older, logStartMs }, sinceMs) {
   const log = logStartMs
     ? `The retained log starts at ${dateTime(logStartMs)}. Earlier changes are only in backups.`
     : route.value.query.minutes
@@ -98,11 +103,9 @@ function end({ changes, matches, olderZxid, logStartMs }, sinceMs) {
       '.tools',
       route.value.query.until && button('Newest', () => setQuery(NEWEST)),
       matches > changes.length && `${number(matches - changes.length)} more`,
-      olderZxid &&
+      older &&
         button('Older changes', () =>
-          go(
-            address('history', route.value.path, { ...route.value.query, until: olderZxid, since: `${sinceMs || ''}` }),
-          ),
+          go(address('history', route.value.path, { ...route.value.query, until: older, since: `${sinceMs || ''}` })),
         ),
     ),
   );
@@ -118,7 +121,7 @@ export const historyPage = component([], () => {
     const kinds = KINDS[query.kind ?? ''] ?? Object.values(KINDS).flatMap((each) => each ?? []);
     // Older pages keep the period of the first one, whose replay has already read them.
     sinceMs = Number(query.since) || (query.minutes ? Date.now() - 60_000 * Number(query.minutes) : 0);
-    return call('history', { path, kinds, sinceMs, toZxid: query.until ?? '', session: query.session ?? '' }, options);
+    return call('history', { path, kinds, sinceMs, before: query.until ?? '', session: query.session ?? '' }, options);
   });
   function reload() {
     typed.value = route.value.path;
@@ -140,7 +143,15 @@ export const historyPage = component([], () => {
       },
       el('td', timestamp(change.timeMs)),
       el('td', badge(label, tone)),
-      el('td', el('.remarked', pathLink(change.path), el('span.remark', remark(change)))),
+      el(
+        'td',
+        el(
+          '.remarked',
+          pathLink(change.path),
+          el('span.remark', remark(change)),
+          change.cut && badge('may be cut', 'warn', CUT),
+        ),
+      ),
       el('td', client ? clientName(identities, client) : el('span.muted', 'The ensemble')),
       el('td', session !== '0x0' && sessionLink(session)),
       el('td.mono.muted', change.zxid),

@@ -25,12 +25,16 @@ export function survives({ tolerance, kubernetes }) {
 }
 
 /** @param {Overview} overview @returns {{ tone: import('../widgets/controls.js').Tone, title: string, text: string }} */
-export function health({ failure, members, level, title, kubernetes }) {
-  if (failure) return { tone: kubernetes ? TONES[level] : 'plain', title, text: 'No member answers.' };
-  const serving = members.filter((member) => isServing(member.row.status));
+export function health({ failure, members, level, title }) {
+  if (failure) return { tone: TONES[level], title, text: 'No member answers.' };
+  // An endpoint that has never answered may belong to no member.
+  const known = members.filter((member) => member.row.id !== null);
+  const serving = known.filter((member) => member.servesAnyway || isServing(member.row.status));
+  const unknown = known.filter((member) => !member.asked && !member.servesAnyway);
   const leader = serving.find((member) => member.row.status?.role === 'leader')?.row;
   const text =
-    `${serving.length} of ${count(members.length, 'member')} serving` +
+    `${serving.length} of ${count(known.length, 'member')} serving` +
+    (unknown.length > 0 ? `, ${unknown.length} unknown` : '') +
     (leader ? ` · member ${leader.id} leads epoch ${leader.status?.epoch}` : '');
   return { tone: TONES[level], title, text };
 }

@@ -50,8 +50,10 @@ const heap = ({ heap, memoryBudget }) =>
     : NONE;
 
 /** @param {Member} member @param {boolean} hasProblem @param {boolean} hasZones */
-function memberRow({ row: { id, endpoint, lag, error, status }, requestsPerSecond, fsyncMs }, hasProblem, hasZones) {
-  const tone = !status ? 'bad' : hasProblem || !isServing(status) ? 'warn' : 'good';
+function memberRow({ row, asked, servesAnyway, requestsPerSecond, fsyncMs }, hasProblem, hasZones) {
+  const { id, endpoint, lag, status } = row;
+  const error = asked ? row.error : 'Its admin port is unknown. Name it in --endpoints.';
+  const tone = !asked ? 'plain' : !status ? 'bad' : hasProblem || !isServing(status) ? 'warn' : 'good';
   const name = el(
     'td',
     el('i.dot', { class: tone }),
@@ -62,7 +64,7 @@ function memberRow({ row: { id, endpoint, lag, error, status }, requestsPerSecon
     return el(
       'tr',
       name,
-      el('td', badge('unreachable', 'bad')),
+      el('td', asked ? badge('unreachable', 'bad') : badge(servesAnyway ? 'serving' : 'unknown')),
       el('td.muted', { colspan: columns(hasZones).length - 2, title: error }, error),
     );
   }

@@ -1,7 +1,7 @@
 // The Overview page: health, problems, members, tenants, charts and the timeline.
 import { component, el } from '../core/dom.js';
 import { address, route, setQuery } from '../core/router.js';
-import { overview } from '../core/store.js';
+import { isOutdated, overview } from '../core/store.js';
 import { ago, bytes, compact, duration, NONE, number, sentence, time } from '../logic/format.js';
 import { sum } from '../logic/treemap.js';
 import { card, choice, legend, timestamp } from '../widgets/controls.js';
@@ -24,7 +24,10 @@ const figure = (label, value, detail) =>
 
 /** @param {Overview} state */
 function summary(state) {
-  const { tone, title, text } = health(state);
+  const outdated = isOutdated();
+  const { tone, title, text } = outdated
+    ? { tone: 'plain', title: 'Not current', text: `The figures below are from ${time(state.timeMs)}.` }
+    : health(state);
   const statuses = state.members.flatMap((member) => member.row.status ?? []);
   const status = statuses.find((each) => each.role === 'leader') ?? statuses[0];
   const tree = status?.treeSize;
@@ -38,7 +41,7 @@ function summary(state) {
         'div',
         el('h1', title),
         el('p.muted', text),
-        el('p', { class: state.tolerance?.members === 0 ? 'attention' : 'muted' }, survives(state)),
+        el('p', { class: state.tolerance?.members === 0 ? 'attention' : 'muted' }, !outdated && survives(state)),
       ),
     ),
     figure('Sessions', number(status?.sessions)),

@@ -1,9 +1,9 @@
 // The dialog that replaces a znode's ACL.
-import { reactive } from '/lib/vue.js';
+import { reactive, shallowRef } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { announce } from '../core/store.js';
-import { useWrite } from '../core/task.js';
+import { useJustChanged, useWrite } from '../core/task.js';
 import { button, checkbox, iconButton, input, select } from '../widgets/controls.js';
 import { dialog } from '../widgets/dialog.js';
 import { failureNotice, notice } from '../widgets/states.js';
@@ -72,9 +72,22 @@ export const aclDialog = component(
   ['path', 'znode', 'onClose'],
   (/** @type {EditProps} */ { path, znode, onClose }) => {
     const acl = reactive(znode.acl.map((entry) => ({ ...entry })));
+    /** The state that a save replaces. After a conflict, it is the other client's, which the dialog then shows. */
+    const base = shallowRef(znode);
+    const justRevised = useJustChanged(() => base.value);
     const save = useWrite(
       () => `The write to the ACL of ${path}`,
-      (options) => call('set-acl', { path, czxid: znode.stat.czxid, aversion: znode.stat.aversion, acl }, options),
+      (options) => {
+        const { czxid, aversion } = base.value.stat;
+        return call('set-acl', { path, czxid, aversion, acl }, options).catch(async (failure) => {
+          const now = failure.code === 'CONFLICT' ? await call('znode', { path, knownMzxid: '' }, options) : base.value;
+          if (now.stat.czxid !== czxid || now.stat.aversion === aversion) throw failure;
+          // An earlier attempt may have been applied without a response.
+          if (lines(now.acl).join() === lines(acl).join()) return now.stat;
+          base.value = now;
+          return null;
+        });
+      },
     );
     async function run() {
       if (await save.run()) {
@@ -84,14 +97,25 @@ export const aclDialog = component(
     }
     return () => {
       const changed = lines(acl).join() !== lines(znode.acl).join();
+      const conflict = base.value !== znode;
       return dialog(
         {
           title: `Set the ACL of ${path}`,
           edited: changed,
           onClose,
           writing: save.running,
-          action: { label: 'Set ACL', run, disabled: !changed || acl.length === 0 },
+          action: {
+            label: conflict ? 'Overwrite the new ACL' : 'Set ACL',
+            run,
+            danger: conflict,
+            revised: conflict,
+            disabled: !changed || acl.length === 0 || justRevised.value,
+          },
         },
+        conflict && [
+          notice('bad', el('b', 'Not saved: another client has changed this ACL. '), 'Its change:'),
+          linesDiff(lines(znode.acl), lines(base.value.acl)),
+        ],
         el(
           'fieldset.stack',
           { disabled: save.running },
@@ -101,11 +125,9 @@ export const aclDialog = component(
             button('Add an entry', () => acl.push({ scheme: 'sasl', id: '', permissions: 'r' }), { icon: 'plus' }),
           ),
         ),
-        changed && linesDiff(lines(znode.acl), lines(acl)),
+        changed && linesDiff(lines(base.value.acl), lines(acl)),
         adminNotice(acl),
-        save.failure?.code === 'CONFLICT'
-          ? notice('bad', 'Not saved: the ACL has changed since this dialog opened. Close the dialog to see it.')
-          : failureNotice(save.failure),
+        failureNotice(save.failure),
         el('p.muted', 'The ACL applies to this znode only. Its children keep their own.'),
       );
     };

@@ -1,14 +1,12 @@
 package dev.quorate.cli.backup.changes;
 
-import dev.quorate.admin.HistoryRequest;
-import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.Feedback;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.Predicate;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param changes the newest first
  * @param matches the number of matching changes, including the older ones that are not on this page
- * @param olderZxid where the next page ends; null if there is none
  * @param logStartMs the time before which the member has no log, if that lies within the period; otherwise null
  */
 public record ChangePage(
-        List<ZnodeChange> changes,
-        long matches,
-        @Nullable Long olderZxid,
-        @Nullable Long logStartMs) {
+        List<ZnodeChange> changes, long matches, @Nullable Long logStartMs) {
     static final int SIZE = 200;
 
     /** These bound what one replay keeps for the pages after the first. */
@@ -31,89 +25,68 @@ public record ChangePage(
 
     private static final long MAX_KEPT_BYTES = 32 << 20;
 
+    /** @param session empty for all sessions */
+    public record Filter(String path, long sinceMs, Set<ZnodeChange.Kind> kinds, String session) {}
+
     /** The newest page, and some of those that follow it. */
     public record Series(String clusterId, List<ChangePage> pages) {}
 
-    private record Numbered(ZnodeChange change, long number) {}
+    /** Returns the position before which the next page has the changes; null if there is none. */
+    public @Nullable Position older() {
+        return matches > changes.size() ? changes.getLast().position() : null;
+    }
 
     /** Keeps the newest changes: those of the first page, and as many more as fit. */
     static final class Newest {
-        private static final Comparator<Numbered> ORDER = Comparator.comparingLong(
-                        (Numbered each) -> each.change().zxid())
-                .thenComparingLong(Numbered::number);
+        private static final Comparator<ZnodeChange> ORDER = Comparator.comparing(ZnodeChange::position);
 
-        private final PriorityQueue<Numbered> kept = new PriorityQueue<>(ORDER);
+        private final PriorityQueue<ZnodeChange> kept = new PriorityQueue<>(ORDER);
         private long keptBytes;
         private long count;
-        private long newestDroppedZxid;
+        private @Nullable Position newestDropped;
 
         void add(ZnodeChange change) {
-            kept.add(new Numbered(change, count++));
+            count++;
+            if (newestDropped != null && change.position().compareTo(newestDropped) < 0) {
+                return; // a fold that arrives late would follow a gap
+            }
+            kept.add(change);
             keptBytes += change.heapBytes();
             while (kept.size() > MAX_KEPT_CHANGES || (kept.size() > SIZE && keptBytes > MAX_KEPT_BYTES)) {
-                ZnodeChange dropped = kept.remove().change();
+                ZnodeChange dropped = kept.remove();
                 keptBytes -= dropped.heapBytes();
-                newestDroppedZxid = Math.max(newestDroppedZxid, dropped.zxid());
+                newestDropped = dropped.position();
             }
         }
 
         /** Returns the first page, and the following ones from which no change was dropped. */
         List<ChangePage> pages(@Nullable Long logStartMs) {
-            List<ZnodeChange> all =
-                    kept.stream().sorted(ORDER.reversed()).map(Numbered::change).toList();
+            List<ZnodeChange> all = kept.stream().sorted(ORDER.reversed()).toList();
             var pages = new ArrayList<ChangePage>();
             int from = 0;
             do {
-                int to = Math.min(all.size(), from + SIZE);
-                long nextZxid = Math.max(
-                        newestDroppedZxid, to < all.size() ? all.get(to).zxid() : 0);
-                // A page ends between two transactions, unless a single one exceeds it.
-                while (to > from
-                        && all.get(to - 1).zxid() == nextZxid
-                        && all.get(from).zxid() != nextZxid) {
-                    to--;
-                }
-                List<ZnodeChange> changes = all.subList(from, to);
-                Long olderZxid = count > to ? changes.getLast().previousZxid() : null;
-                pages.add(new ChangePage(changes, count - from, olderZxid, logStartMs));
-                from = to;
-                while (from < all.size()
-                        && all.get(from).zxid() == changes.getLast().zxid()) {
-                    from++;
-                }
-            } while (isComplete(all, from));
+                pages.add(
+                        new ChangePage(all.subList(from, Math.min(all.size(), from + SIZE)), count - from, logStartMs));
+                from += SIZE;
+            } while (count == all.size() ? from < count : from + SIZE <= all.size());
             return pages;
-        }
-
-        private boolean isComplete(List<ZnodeChange> all, int from) {
-            return count == all.size()
-                    ? from < all.size()
-                    : from + SIZE <= all.size() && all.get(from + SIZE - 1).zxid() > newestDroppedZxid;
         }
     }
 
     /**
      * Replays a member's log.
      *
-     * @param toZxid the last transaction to read; null for the present
+     * @param before the {@link #older} of the previous page; null for the first
      */
-    public static Series read(
-            Admin admin,
-            Feedback feedback,
-            String path,
-            long sinceMs,
-            @Nullable Long toZxid,
-            Predicate<ZnodeChange> filter) {
+    public static Series read(Admin admin, Feedback feedback, Filter filter, @Nullable Position before) {
         var newest = new Newest();
-        var folder = new DeleteFolder(change -> {
-            if (filter.test(change)) {
+        var reader = new ChangeReader(filter.path(), filter.sinceMs(), filter.kinds(), before, change -> {
+            if (filter.session().isEmpty()
+                    || filter.session().equals(change.author().session())) {
                 newest.add(change);
             }
         });
-        var reader = new ChangeReader(path, sinceMs, folder::add);
-        String clusterId = EnsembleHistory.replay(admin, new HistoryRequest(toZxid, null, sinceMs), feedback, reader)
-                .clusterId();
-        folder.finish();
-        return new Series(clusterId, newest.pages(reader.startTimeMs() > sinceMs ? reader.startTimeMs() : null));
+        String clusterId = reader.replay(admin, feedback, filter.sinceMs()).clusterId();
+        return new Series(clusterId, newest.pages(reader.logStartMs() > filter.sinceMs() ? reader.logStartMs() : null));
     }
 }

@@ -1,3 +1,3 @@
-/** The changes of a subtree with their authors and values, from the members' log. No public type exposes the server's. */
+/** The changes in the members' log, with their authors and values, and which deletes belong together. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.cli.backup.changes;

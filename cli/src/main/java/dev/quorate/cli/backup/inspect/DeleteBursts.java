@@ -1,12 +1,12 @@
 package dev.quorate.cli.backup.inspect;
 
+import dev.quorate.cli.backup.changes.Change;
 import dev.quorate.cli.terminal.Units;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Folds each burst of deletes into one line, and passes on the lines in their order. A burst is what one session
@@ -21,7 +21,6 @@ final class DeleteBursts {
     private final Consumer<Change> printer;
     private final Map<Key, Burst> latest = new HashMap<>();
     private final Deque<Line> waiting = new ArrayDeque<>();
-    private @Nullable Burst largest;
     private long previousTimeMs;
 
     private record Key(String session, String topLevel) {}
@@ -77,16 +76,12 @@ final class DeleteBursts {
         burst.add(change, timeMs);
         if (burst.deletes < MIN_DELETES) {
             waiting.add(new Line(change, key, burst, burst.deletes == 1));
-        } else if (largest == null || burst.deletes > largest.deletes) {
-            largest = burst;
         }
     }
 
-    /** Prints the remaining lines, and returns the first delete of the largest burst, or null if none was folded. */
-    @Nullable
-    Change finish() {
+    /** Prints the remaining lines. */
+    void finish() {
         printEndedBefore(Long.MAX_VALUE);
-        return largest == null ? null : largest.first;
     }
 
     private void printEndedBefore(long timeMs) {

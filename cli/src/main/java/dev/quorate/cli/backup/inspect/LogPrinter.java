@@ -1,10 +1,13 @@
 package dev.quorate.cli.backup.inspect;
 
+import dev.quorate.cli.backup.changes.Change;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.LoggedTxn;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Txn;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,8 @@ public final class LogPrinter implements HistoryReplay.Listener {
     private final boolean json;
     private final Filter filter;
     private final DeleteBursts bursts = new DeleteBursts(this::print);
+    private final DeleteAdvice advice;
+    private final HistoryReplay.Listener folding;
     private long lastZxid;
     private @Nullable Change first;
 
@@ -47,17 +52,26 @@ public final class LogPrinter implements HistoryReplay.Listener {
         this.terminal = terminal;
         this.json = json;
         this.filter = filter;
+        this.advice = new DeleteAdvice(Objects.requireNonNullElse(filter.path(), "/"), filter.sinceMs());
+        this.folding = filter.deletesOnly() ? advice.listener() : HistoryReplay.Listener.NONE;
     }
 
     @Override
     public void onStart(long zxid, long timeMs) {
+        folding.onStart(zxid, timeMs);
         if (zxid > lastZxid && timeMs > filter.sinceMs()) {
             logStart = "zxid " + Units.hex(zxid) + " of " + Report.time(timeMs);
         }
     }
 
     @Override
+    public void beforeTxn(long timeMs, Txn txn, OfflineTree tree) {
+        folding.beforeTxn(timeMs, txn, tree);
+    }
+
+    @Override
     public void onTxn(LoggedTxn logged) {
+        folding.onTxn(logged);
         // Another member repeats transactions if the first one fails half way.
         if (logged.zxid() <= lastZxid || logged.timeMs() < filter.sinceMs()) {
             return;
@@ -66,6 +80,9 @@ public final class LogPrinter implements HistoryReplay.Listener {
         if (logged.txn().command() instanceof Command.Check check
                 && check.path().isEmpty()) {
             return; // a member's own no-op, such as the one for this request
+        }
+        if (filter.deletesOnly() && Change.advancesCounters(logged.txn())) {
+            return;
         }
         for (Change change : Change.of(logged)) {
             if (!filter.matches(change)) {
@@ -115,7 +132,7 @@ public final class LogPrinter implements HistoryReplay.Listener {
      * @param backupCommand the start of the command line that takes a backup
      */
     public void finish(String backupCommand) {
-        Change largestBurst = bursts.finish();
+        bursts.finish();
         terminal.flush();
         if (logStart != null) {
             terminal.note("Warning: the retained log starts after " + logStart + ", so earlier "
@@ -124,12 +141,7 @@ public final class LogPrinter implements HistoryReplay.Listener {
         if (first == null) {
             terminal.note("No transaction in the retained log matches");
         } else if (filter.deletesOnly()) {
-            if (largestBurst != null && !largestBurst.before().equals(first.before())) {
-                terminal.note("To get the tree before the largest burst: " + backupCommand + " before.qbk --at "
-                        + largestBurst.before());
-            }
-            terminal.note("To get the tree before the first of these deletes: " + backupCommand + " before.qbk --at "
-                    + first.before());
+            advice.finish(first, backupCommand).forEach(terminal::note);
         }
     }
 }

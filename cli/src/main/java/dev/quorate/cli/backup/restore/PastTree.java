@@ -15,6 +15,16 @@ public interface PastTree {
 
     Tenants tenants();
 
+    /** Returns whether a restore may give an existing znode its earlier data. */
+    default boolean restoresData(SnapshotRecord.Znode znode) {
+        return true;
+    }
+
+    /** Likewise for the ACL. A znode that gets neither is restored only because it has descendants. */
+    default boolean restoresAcl(SnapshotRecord.Znode znode) {
+        return true;
+    }
+
     static PastTree of(OfflineTree tree) {
         return new PastTree() {
             @Override

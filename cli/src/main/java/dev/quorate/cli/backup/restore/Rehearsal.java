@@ -38,10 +38,11 @@ final class Rehearsal {
     }
 
     /** Throws the first refusal. For a denial, its path is that of the znode whose ACL denies the write. */
-    static void run(RestorePlan plan, ZooKeeper client) throws KeeperException, InterruptedException {
+    static void run(List<Creation> creations, List<Overwrite> overwrites, ZooKeeper client)
+            throws KeeperException, InterruptedException {
         var rehearsal = new Rehearsal(client);
-        rehearsal.tryEachKind(plan.creations);
-        for (Overwrite overwrite : plan.overwrites) {
+        rehearsal.tryEachKind(creations);
+        for (Overwrite overwrite : overwrites) {
             rehearsal.tryOverwrite(overwrite);
         }
         rehearsal.writes.finish();

@@ -10,12 +10,17 @@ import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.BatchedWrites;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -30,27 +35,48 @@ import org.jspecify.annotations.Nullable;
  * so it would issue its numbers again, and a create would fail once it reaches the name of a restored child.
  *
  * <p>No request sets a counter. Each <i>step</i> creates and deletes a child in a multi, where no client can read it.
+ * That is too costly for a parent whose children are all named by their clients, so such a counter is left alone.
  */
 final class SequenceCounters {
     /** The budget of one run, for all parents together. */
     static final long MAX_STEPS = 10_000_000;
 
     private static final int MANY_STEPS = 10_000;
+    private static final int MAX_NAMED = 5;
+    private static final int LOGGED_STEP_BYTES = 100;
     private static final int DIGITS = 10;
 
     /** The size of a step's create and delete, without their paths. */
     private static final int STEP_BYTES = 65;
 
-    private static final String SCRATCH_NAME = ".quorate-restore";
+    private final Map<String, Parent> parents = new LinkedHashMap<>();
 
-    private final List<Parent> parents = new ArrayList<>();
+    /** A parent whose counter is behind. */
+    private static final class Parent {
+        final PlacedZnode znode;
+        final Children children;
 
-    /**
-     * @param steps about how many it needs once its children are restored
-     * @param hasSequentialChild whether a create could collide with a restored child
-     * @param optional whether it stays behind silently if the session may not write there
-     */
-    private record Parent(PlacedZnode znode, long steps, boolean hasSequentialChild, boolean optional) {}
+        /** Whether it stays behind silently if the session may not write there. */
+        final boolean optional;
+
+        /** How many it needs once its children are restored. */
+        long steps;
+
+        Parent(PlacedZnode znode, Children children, boolean optional, long steps) {
+            this.znode = znode;
+            this.children = children;
+            this.optional = optional;
+            this.steps = steps;
+        }
+    }
+
+    /** What the earlier children say about the use of a counter, the most urgent first. */
+    private enum Children {
+        /** A create could collide with a restored child. */
+        RESTORED_SEQUENTIAL,
+        SEQUENTIAL_OR_NONE,
+        ONLY_NAMED
+    }
 
     /**
      * A parent that is still behind.
@@ -76,28 +102,47 @@ final class SequenceCounters {
         if (wanted(znode) <= (live == null ? 0 : counter(live))) {
             return;
         }
-        List<PlacedZnode> restored = children.stream()
-                .filter(child -> child.state().ephemeralOwner() == 0)
-                .toList();
-        boolean hasSequentialChild = restored.stream()
-                .anyMatch(child -> isSequential(child.znode().name().text(), wanted(znode)));
+        Children kind =
+                classify(znode, children.stream().map(PlacedZnode::znode).iterator());
         // A step could make the server delete an empty container, and the root is never recreated.
-        if (hasSequentialChild || !(znode.state().container() || znode.path().equals(ZnodePath.ROOT))) {
-            long reached = live == null ? 0 : counter(live);
-            long creates = Math.max(0, restored.size() - (live == null ? 0 : live.getNumChildren()));
-            if (wanted(znode) > (live == null ? creates : reached)) {
-                parents.add(
-                        new Parent(znode, Math.max(0, wanted(znode) - reached - creates), hasSequentialChild, false));
+        if (kind == Children.RESTORED_SEQUENTIAL
+                || !(znode.state().container() || znode.path().equals(ZnodePath.ROOT))) {
+            long reached = live == null
+                    ? children.stream()
+                            .filter(child -> child.state().ephemeralOwner() == 0)
+                            .count()
+                    : counter(live);
+            if (wanted(znode) > reached) {
+                parents.put(znode.path(), new Parent(znode, kind, false, wanted(znode) - reached));
             }
         }
     }
 
     /** Adds an ancestor of the subtree. One that exists may be outside of what the session may write. */
-    void addAncestor(PlacedZnode znode, @Nullable Stat live) {
+    void addAncestor(PlacedZnode znode, PastTree tree, @Nullable Stat live) {
         long steps = wanted(znode) - (live == null ? 1 : counter(live));
         if (steps > 0 && !znode.state().container()) {
-            parents.add(new Parent(znode, steps, false, live != null));
+            Children kind = classify(znode, tree.children(znode.znode()));
+            parents.put(znode.path(), new Parent(znode, kind, live != null, steps));
         }
+    }
+
+    /** Takes a planned create below a parent that exists, and was added before. It counts as a step. */
+    void onCreate(String path) {
+        if (!parents.isEmpty()) {
+            parents.computeIfPresent(ZnodePath.parent(path), (unused, parent) -> --parent.steps > 0 ? parent : null);
+        }
+    }
+
+    private static Children classify(PlacedZnode parent, Iterator<SnapshotRecord.Znode> children) {
+        Children kind = children.hasNext() ? Children.ONLY_NAMED : Children.SEQUENTIAL_OR_NONE;
+        while (children.hasNext() && kind != Children.RESTORED_SEQUENTIAL) {
+            SnapshotRecord.Znode child = children.next();
+            if (isSequential(child.name().text(), wanted(parent))) {
+                kind = child.state().ephemeralOwner() == 0 ? Children.RESTORED_SEQUENTIAL : Children.SEQUENTIAL_OR_NONE;
+            }
+        }
+        return kind;
     }
 
     private static boolean isSequential(String name, long counter) {
@@ -115,41 +160,74 @@ final class SequenceCounters {
         return (Integer.toUnsignedLong(parent.getCversion()) + parent.getNumChildren()) / 2;
     }
 
-    long estimateSteps(long budget) {
-        return Math.min(budget, parents.stream().mapToLong(Parent::steps).sum());
+    void clear() {
+        parents.clear();
     }
 
-    /** Says what {@link #advance} will cost, if that is much. */
+    private Stream<Parent> advanced() {
+        return parents.values().stream().filter(parent -> parent.children != Children.ONLY_NAMED);
+    }
+
+    /** Returns the parents whose counters stay behind, because none of their children is sequential. */
+    List<String> skipped() {
+        return parents.entrySet().stream()
+                .filter(entry -> entry.getValue().children == Children.ONLY_NAMED)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns a sentence about the parents that {@link #skipped} has returned. */
+    static Optional<String> describeSkipped(List<String> paths) {
+        int unnamed = paths.size() - MAX_NAMED;
+        return paths.isEmpty()
+                ? Optional.empty()
+                : Optional.of("The sequence counter is not advanced for "
+                        + String.join(", ", unnamed > 0 ? paths.subList(0, MAX_NAMED) : paths)
+                        + (unnamed > 0 ? " and " + Units.count(unnamed, "other parent") : "")
+                        + ", where no child was sequential");
+    }
+
+    long steps(long budget) {
+        return Math.min(budget, advanced().mapToLong(parent -> parent.steps).sum());
+    }
+
+    /** Says what {@link #advance} will cost, unless it writes nothing. */
     Optional<String> describeCost(long budget) {
-        long steps = estimateSteps(budget);
-        return parents.stream()
-                .max(Comparator.comparingLong(Parent::steps))
-                .filter(costliest -> steps >= MANY_STEPS)
-                .map(costliest -> "Warning: to restore the numbering of sequential znodes, this command will create and"
-                        + " delete a child about " + Units.count(steps, "time") + ", most often below "
-                        + costliest.znode().path() + ". It restores the data first. Every member logs these writes,"
-                        + " and a recursive watcher gets " + Units.count(2 * steps, "event"));
+        long steps = steps(budget);
+        return advanced()
+                .max(Comparator.comparingLong(parent -> parent.steps))
+                .map(costliest -> (steps >= MANY_STEPS ? "Warning: after" : "After")
+                        + " the data, the restore advances sequence counters: it creates and deletes a child "
+                        + Units.count(steps, "time") + (advanced().count() > 1 ? ", most often" : "") + " below "
+                        + costliest.znode.path() + ". Every member logs about " + Units.bytes(steps * LOGGED_STEP_BYTES)
+                        + ", and a recursive watcher gets " + Units.count(2 * steps, "event"));
     }
 
-    /** Returns the parents that stay behind. Those whose creates could fail come first, and then the cheapest. */
+    /**
+     * Takes no more steps for a parent than were planned. Those whose creates could fail come first, and then the cheapest.
+     *
+     * @return the parents that stay behind
+     */
     List<Behind> advance(ZooKeeper client, long budget, Progress progress, BooleanSupplier stopped)
             throws KeeperException, InterruptedException {
-        parents.sort(Comparator.comparing((Parent parent) -> !parent.hasSequentialChild())
-                .thenComparingLong(Parent::steps));
-        List<Counter> counters = parents.stream().map(Counter::new).toList();
+        List<Counter> counters = advanced()
+                .sorted(Comparator.comparing((Parent parent) -> parent.children)
+                        .thenComparingLong(parent -> parent.steps))
+                .map(Counter::new)
+                .toList();
         var reads = new BatchedReads(client);
         for (Counter counter : counters) {
-            reads.add(Kind.STAT, counter.parent.znode().path(), 0, counter::onStat);
+            reads.add(Kind.STAT, counter.parent.znode.path(), 0, counter::onStat);
         }
         reads.finish();
 
         var writes = BatchedWrites.of(client);
         long left = budget;
         for (Counter counter : counters) {
-            String scratch = ZnodePath.child(counter.parent.znode().path(), SCRATCH_NAME);
+            String scratch = ZnodePath.child(counter.parent.znode.path(), ZnodePath.SCRATCH_NAME);
             int stepBytes = STEP_BYTES + 2 * MultiReadClient.requestBytes(client, scratch);
             int maxSteps = Math.clamp(BatchedWrites.BATCH_BYTES / stepBytes, 1, BatchedWrites.BATCH_OPS / 2);
-            long unsent = counter.missingSteps;
+            long unsent = Math.min(counter.missingSteps, counter.parent.steps);
             while (unsent > 0 && left > 0 && counter.code == 0 && !stopped.getAsBoolean()) {
                 int steps = (int) Math.min(maxSteps, Math.min(unsent, left));
                 writes.add(new Steps(client, counter, ops(scratch, steps), steps * stepBytes, progress));
@@ -186,7 +264,7 @@ final class SequenceCounters {
 
         void onStat(Result result) throws KeeperException {
             Stat live = result.stat();
-            missingSteps = live == null ? 0 : wanted(parent.znode()) - counter(live);
+            missingSteps = live == null ? 0 : wanted(parent.znode) - counter(live);
             onCode(result.code());
         }
 
@@ -194,19 +272,19 @@ final class SequenceCounters {
             if (Pipeline.isGone(result) || Pipeline.isDenied(result) || result == Code.QUOTAEXCEEDED.intValue()) {
                 code = result;
             } else {
-                Pipeline.check(result, parent.znode().path());
+                Pipeline.check(result, parent.znode.path());
             }
         }
 
         /** A deleted parent has no counter. */
         boolean isBehind() {
-            return code == 0 ? missingSteps > 0 : !Pipeline.isGone(code) && !parent.optional();
+            return code == 0 ? missingSteps > 0 : !Pipeline.isGone(code) && !parent.optional;
         }
 
         Behind behind() {
-            String path = parent.znode().path();
+            String path = parent.znode.path();
             return new Behind(
-                    path, wanted(parent.znode()), code == 0 ? null : KeeperException.create(Code.get(code), path));
+                    path, wanted(parent.znode), code == 0 ? null : KeeperException.create(Code.get(code), path));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.cli.backup.restore.RestorePlan.Creation;
 import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
 import dev.quorate.cli.backup.restore.SequenceCounters.Behind;
 import dev.quorate.cli.connect.Denials;
+import dev.quorate.cli.connect.MultiReadClient.Kind;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -11,10 +12,12 @@ import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.SignalNote;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.BatchedWrites;
 import dev.quorate.cli.znode.Pipeline;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -22,6 +25,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +37,13 @@ public final class SubtreeRestore {
     private static final int MAX_NAMED = 20;
     private static final String REPEAT = ". Repeat the restore to finish it";
 
+    /** The live znodes are read again before this many of them are overwritten. */
+    private static final int OVERWRITES_PER_CHECK = 2000;
+
     private final RestorePlan plan;
     private final ZooKeeper client;
-    private final boolean overwrite;
+    private final Existing existing;
+    private final List<Overwrite> overwrites;
     private final Feedback feedback;
     private final AtomicLong created = new AtomicLong();
     private final AtomicLong overwritten = new AtomicLong();
@@ -47,16 +55,31 @@ public final class SubtreeRestore {
 
     private @Nullable KeeperException failure;
 
+    /** What happens to a znode that exists, with other data or another ACL. */
+    enum Existing {
+        KEEP,
+        OVERWRITE,
+        /** The restore stops at a znode that a client has written since the plan was made. */
+        OVERWRITE_IF_UNCHANGED
+    }
+
     /**
      * @param kept znodes that existed and were not changed
      * @param ephemeralsSkipped ephemeral znodes of the backup, which belong to their sessions
+     * @param countersSkipped the parents whose sequence counters stay behind, because no child was sequential
      */
-    public record Result(long created, long overwritten, long kept, long ephemeralsSkipped) {}
+    public record Result(
+            long created, long overwritten, long kept, long ephemeralsSkipped, List<String> countersSkipped) {
+        public Optional<String> describeCountersSkipped() {
+            return SequenceCounters.describeSkipped(countersSkipped);
+        }
+    }
 
-    private SubtreeRestore(RestorePlan plan, ZooKeeper client, boolean overwrite, Feedback feedback) {
+    private SubtreeRestore(RestorePlan plan, ZooKeeper client, Existing existing, Feedback feedback) {
         this.plan = plan;
         this.client = client;
-        this.overwrite = overwrite;
+        this.existing = existing;
+        this.overwrites = existing == Existing.KEEP ? List.of() : plan.overwrites;
         this.feedback = feedback;
         this.writes = BatchedWrites.of(client);
     }
@@ -71,16 +94,70 @@ public final class SubtreeRestore {
             PastTree tree, ZooKeeper client, Denials live, String from, String to, boolean overwrite, Feedback feedback)
             throws InterruptedException {
         try (var progress = feedback.progress("Checking znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
-            RestorePlan plan = RestorePlan.of(tree, client, from, to, overwrite, progress);
-            rehearse(plan, client);
-            if (!tree.tenants().isEmpty()) { // otherwise no admin port is asked
-                TenantLimits.require(plan, live);
-            }
-            return new SubtreeRestore(plan, client, overwrite, feedback);
+            RestorePlan plan = RestorePlanner.plan(tree, client, from, to, overwrite, progress);
+            Existing existing = overwrite ? Existing.OVERWRITE : Existing.KEEP;
+            return prepare(plan, client, tree.tenants().isEmpty() ? null : live, existing, feedback);
         } catch (KeeperException e) {
-            CliException cause = ZooKeeperErrors.explain(e);
-            throw new CliException(cause.exitCode(), "Nothing was restored. " + cause.getMessage(), e);
+            throw nothingRestored(e);
         }
+    }
+
+    /** @param tenants null if their limits need no check, so that no admin port is asked */
+    static SubtreeRestore prepare(
+            RestorePlan plan, ZooKeeper client, @Nullable Denials tenants, Existing existing, Feedback feedback)
+            throws InterruptedException {
+        var restore = new SubtreeRestore(plan, client, existing, feedback);
+        try {
+            if (plan.confined != null || (existing != Existing.KEEP && !plan.unreadable.isEmpty())) {
+                throw KeeperException.create(
+                        Code.NOAUTH, Objects.requireNonNullElseGet(plan.confined, plan.unreadable::getFirst));
+            }
+            restore.requireUnchanged(restore.overwrites);
+            restore.rehearse();
+        } catch (KeeperException e) {
+            throw nothingRestored(e);
+        }
+        if (tenants != null) {
+            TenantLimits.require(plan, tenants);
+        }
+        return restore;
+    }
+
+    private static CliException nothingRestored(KeeperException e) {
+        CliException cause = explain(e);
+        return new CliException(cause.exitCode(), "Nothing was restored. " + cause.getMessage(), e);
+    }
+
+    /** Only {@link Existing#OVERWRITE_IF_UNCHANGED} names versions. */
+    private static CliException explain(KeeperException e) {
+        return e.code() == Code.BADVERSION
+                ? new CliException(ExitCode.CONFLICT, "A client has changed " + e.getPath() + " since the preview", e)
+                : ZooKeeperErrors.explain(e);
+    }
+
+    /** The writes name the compared versions too. But the versions of a znode that was created again start over. */
+    private void requireUnchanged(List<Overwrite> some) throws KeeperException, InterruptedException {
+        if (existing != Existing.OVERWRITE_IF_UNCHANGED) {
+            return;
+        }
+        var reads = new BatchedReads(client);
+        for (Overwrite each : some) {
+            String path = each.znode().path();
+            reads.add(Kind.STAT, path, 0, result -> {
+                Pipeline.check(result.code(), path);
+                Stat now = Objects.requireNonNull(result.stat());
+                if (now.getCzxid() != each.live().getCzxid()
+                        || (each.data() && now.getVersion() != each.live().getVersion())
+                        || (each.acl() && now.getAversion() != each.live().getAversion())) {
+                    throw new KeeperException.BadVersionException(path);
+                }
+            });
+        }
+        reads.finish();
+    }
+
+    private int expected(int version) {
+        return existing == Existing.OVERWRITE_IF_UNCHANGED ? version : -1;
     }
 
     /** Does the writes. A failure says how far they have come. */
@@ -94,12 +171,13 @@ public final class SubtreeRestore {
             writeData();
             advanceCounters(maxCounterSteps);
         }
-        return new Result(created.get(), overwritten.get(), plan.kept + createdByOthers.get(), plan.ephemerals);
+        long kept = plan.kept + createdByOthers.get() + plan.overwrites.size() - overwrites.size();
+        return new Result(created.get(), overwritten.get(), kept, plan.ephemerals, plan.counters.skipped());
     }
 
-    private static void rehearse(RestorePlan plan, ZooKeeper client) throws KeeperException, InterruptedException {
+    private void rehearse() throws KeeperException, InterruptedException {
         try {
-            Rehearsal.run(plan, client);
+            Rehearsal.run(plan.creations, overwrites, client);
         } catch (KeeperException.NoAuthException denied) {
             if (plan.creations.stream()
                     .noneMatch(creation -> creation.znode().path().equals(denied.getPath()))) {
@@ -114,12 +192,14 @@ public final class SubtreeRestore {
 
     private String tally() {
         return created + " of " + Units.count(plan.creations.size(), "znode") + " were created"
-                + (overwrite ? ", and " + overwritten + " of " + plan.overwrites.size() + " overwritten" : "");
+                + (existing == Existing.KEEP
+                        ? ""
+                        : ", and " + overwritten + " of " + overwrites.size() + " overwritten");
     }
 
     /** A session's requests take effect in order, so a child need not wait for its parent's response. */
     private void writeData() throws InterruptedException {
-        int total = plan.creations.size() + plan.overwrites.size();
+        int total = plan.creations.size() + overwrites.size();
         try (var progress = feedback.progress("Restoring znodes", total, Progress.Unit.ITEMS)) {
             for (Creation creation : plan.creations) {
                 if (mayContinue()) {
@@ -127,8 +207,9 @@ public final class SubtreeRestore {
                 }
             }
             writes.finish(); // a new ACL may deny the creates
-            for (Overwrite each : plan.overwrites) {
-                if (!mayContinue()) {
+            for (int i = 0; i < overwrites.size() && mayContinue(); i++) {
+                Overwrite each = overwrites.get(i);
+                if (i % OVERWRITES_PER_CHECK == 0 && !areUnchangedFrom(i)) {
                     break;
                 } else if (each.data()) {
                     add(new SetData(each, progress), each.grows());
@@ -143,15 +224,26 @@ public final class SubtreeRestore {
         }
         KeeperException first = failure;
         if (first != null) {
-            CliException cause = ZooKeeperErrors.explain(first);
+            CliException cause = explain(first);
             String bound = cause.exitCode() == ExitCode.UNREACHABLE ? "at least " : "";
+            String advice = first.code() == Code.BADVERSION ? ", and that change stays" : REPEAT;
             throw new CliException(
-                    cause.exitCode(), "Stopped after " + bound + tally() + ". " + cause.getMessage() + REPEAT, first);
+                    cause.exitCode(), "Stopped after " + bound + tally() + ". " + cause.getMessage() + advice, first);
         } else if (created.get() + createdByOthers.get() + overwritten.get() < total) {
             throw new CliException(ExitCode.FAILED, "Stopped after " + tally() + REPEAT);
-        } else if (overwrite && createdByOthers.get() > 0) {
+        } else if (existing != Existing.KEEP && createdByOthers.get() > 0) {
             throw new CliException(
                     ExitCode.CONFLICT, "Stopped after " + tally() + ". Another client has created the others" + REPEAT);
+        }
+    }
+
+    /** It records a failure instead of throwing it, so that the writes in flight are still counted, and get their ACLs. */
+    private boolean areUnchangedFrom(int index) throws InterruptedException {
+        try {
+            requireUnchanged(overwrites.subList(index, Math.min(overwrites.size(), index + OVERWRITES_PER_CHECK)));
+            return true;
+        } catch (KeeperException e) {
+            return succeeded(e.code().intValue(), e.getPath());
         }
     }
 
@@ -235,20 +327,22 @@ public final class SubtreeRestore {
 
     private final class SetData extends DataWrite {
         private final Overwrite overwrite;
+        private final int version;
 
         SetData(Overwrite overwrite, Progress progress) {
             super(overwrite.znode(), progress);
+            this.version = expected(overwrite.live().getVersion());
             this.overwrite = overwrite;
         }
 
         @Override
         public List<Op> ops() {
-            return List.of(Op.setData(path, data, -1));
+            return List.of(Op.setData(path, data, version));
         }
 
         @Override
         public void sendAlone(IntConsumer done) {
-            client.setData(path, data, -1, (code, same, context, stat) -> done.accept(code), null);
+            client.setData(path, data, version, (code, same, context, stat) -> done.accept(code), null);
         }
 
         @Override
@@ -272,7 +366,7 @@ public final class SubtreeRestore {
         acls.send(done -> client.setACL(
                 each.znode().path(),
                 each.znode().acl(),
-                -1,
+                expected(each.live().getAversion()),
                 (code, path, context, stat) -> done.accept(() -> {
                     if (succeeded(code, path)) {
                         overwritten.incrementAndGet();
@@ -285,8 +379,8 @@ public final class SubtreeRestore {
         String start = "The data is restored: " + tally()
                 + ". But sequential znodes may get numbers again that were used before. ";
         List<Behind> behind;
-        try (var progress = feedback.progress(
-                "Advancing sequence counters", plan.counters.estimateSteps(budget), Progress.Unit.ITEMS)) {
+        try (var progress =
+                feedback.progress("Advancing sequence counters", plan.counters.steps(budget), Progress.Unit.ITEMS)) {
             behind = plan.counters.advance(client, budget, progress, feedback::isStopRequested);
         } catch (KeeperException e) {
             CliException cause = ZooKeeperErrors.explain(e);

@@ -1,282 +1,261 @@
 package dev.quorate.cli.backup.restore;
 
-import dev.quorate.admin.HistoryRequest;
-import dev.quorate.cli.backup.history.EnsembleHistory;
-import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.backup.changes.Loss;
+import dev.quorate.cli.backup.changes.ZnodeChange;
+import dev.quorate.cli.backup.changes.ZnodeChange.Content;
+import dev.quorate.cli.backup.restore.RestorePlan.Creation;
+import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
+import dev.quorate.cli.backup.restore.SubtreeRestore.Existing;
 import dev.quorate.cli.connect.Denials;
-import dev.quorate.cli.connect.MultiReadClient.Kind;
-import dev.quorate.cli.connect.MultiReadClient.Result;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.terminal.Units;
-import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
-import dev.quorate.ensemble.offline.HistoryReplay;
 import dev.quorate.ensemble.offline.OfflineTree;
-import dev.quorate.ensemble.tree.model.Hash;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.ZnodeState;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a subtree's earlier state, from the members' log, with the live tree, and brings that state back. */
+/** An undo from the members' log. It makes one plan, which the user previews, and then executes exactly that plan. */
 public final class SubtreeUndo {
-    static final String CONFIG = "/zookeeper/config";
-
+    private static final String CONFIG = "/zookeeper/config";
     private static final int MAX_LISTED = 200;
-    private static final int MAX_LISTED_DATA_BYTES = 16 << 10;
-    private static final long MAX_COPY_BYTES = 64 << 20;
 
-    private final PastTree past;
-    private final ZooKeeper client;
-    private final Feedback feedback;
-    private final String top;
-    private final BatchedReads reads;
-    private final ContentComparison contents;
-
-    /** The first differences, by their place in the walk. */
-    private final TreeMap<Long, Found> first = new TreeMap<>();
-
-    private final List<Difference> listed = new ArrayList<>();
-    private final Set<String> unreadablePaths = new HashSet<>();
-    private long visited;
-    private long missing;
-    private long changed;
-    private long unchanged;
-    private long ephemerals;
-    private long missingHash;
-    private long changedHash;
-
-    /** A subtree as it was after one transaction. */
-    public static final class Past {
-        private final PastTree tree;
-        private final String top;
-        private final long zxid;
-        private final boolean mayBeKept;
-
-        private Past(OfflineTree whole, String top, long zxid) {
-            SubtreeCopy copy = SubtreeCopy.of(PastTree.of(whole), top, MAX_COPY_BYTES);
-            this.tree = copy == null ? PastTree.of(whole) : copy;
-            this.top = top;
-            this.zxid = zxid;
-            this.mayBeKept = copy != null && whole.lastZxid() == zxid;
-        }
-
-        /** Returns whether it holds little memory, and a later replay would give the same. */
-        public boolean mayBeKept() {
-            return mayBeKept;
-        }
-    }
-
-    /** The start of a znode's data, which has {@code size} bytes in all. */
-    public record Data(byte[] start, int size) {
-        static @Nullable Data of(byte @Nullable [] data) {
-            return data == null
-                    ? null
-                    : new Data(Arrays.copyOf(data, Math.min(data.length, MAX_LISTED_DATA_BYTES)), data.length);
-        }
-    }
-
-    /** A znode that is missing now, or has other data or another ACL. */
-    public record Difference(
-            String path,
-            boolean missing,
-            boolean otherAcl,
-            @Nullable Data past,
-            @Nullable Data present) {}
+    private final RestorePlan plan;
+    private final TenantExposure.Deferred exposure;
+    private final boolean hadTenants;
+    private final List<Write> listed = new ArrayList<>();
 
     /**
-     * The numbers of the earlier subtree's znodes, by their state now.
+     * A write to one znode.
      *
-     * @param ephemerals belonged to a session then, or do now, and are left alone
-     * @param unreadable are not compared, because the session may not read them; they may be missing
+     * @param data whether it writes the data; likewise {@code acl}
+     * @param present null if the znode is missing, or cannot be read any more
+     * @param lostMs when the change has deleted or overwritten the znode; null for an ancestor, or a whole subtree
      */
-    public record Counts(long missing, long changed, long unchanged, long ephemerals, long unreadable) {}
+    public record Write(
+            String path,
+            boolean missing,
+            boolean data,
+            boolean acl,
+            Content past,
+            @Nullable Content present,
+            @Nullable Long lostMs) {}
 
-    /** @param live null if it is missing */
-    private record Found(PlacedZnode then, @Nullable Stat live, boolean otherAcl) {}
+    /**
+     * The numbers of the earlier znodes, by their state now.
+     *
+     * @param missing includes the missing ancestors
+     * @param ephemerals belonged to a session, and are not restored
+     * @param unreadable are not compared, because the session may not read them; they may be missing
+     * @param counterSteps each creates and deletes a child, to advance a sequence counter
+     */
+    public record Counts(
+            long missing, long changed, long unchanged, long ephemerals, long unreadable, long counterSteps) {}
 
-    private SubtreeUndo(PastTree past, ZooKeeper client, Feedback feedback, String top) {
-        this.past = past;
-        this.client = client;
-        this.feedback = feedback;
-        this.top = top;
-        this.reads = new BatchedReads(client);
-        this.contents = new ContentComparison(client);
-    }
-
-    /** Reads the subtree as it was after the transaction {@code zxid}. */
-    public static Past replay(Admin admin, Feedback feedback, String top, long zxid) {
-        if ((top + "/").startsWith(RestorePlan.SYSTEM_PATH + "/")) {
-            throw CliException.usage(top + " belongs to the ensemble itself, and cannot be restored");
-        }
-        OfflineTree past = EnsembleHistory.replay(
-                admin, new HistoryRequest(zxid, null, null), feedback, HistoryReplay.Listener.NONE);
-        if (past.find(top) == null) {
-            throw new CliException(ExitCode.NOT_FOUND, top + " did not exist at zxid " + Units.hex(zxid));
-        }
-        return new Past(past, top, zxid);
-    }
-
-    /** Compares the earlier subtree with the live one. It changes nothing. */
-    public static SubtreeUndo compare(Past past, ZooKeeper client, Feedback feedback)
+    private SubtreeUndo(PastTree past, String top, ZooKeeper client, Feedback feedback)
             throws KeeperException, InterruptedException {
-        var undo = new SubtreeUndo(past.tree, client, feedback, past.top);
-        client.sync("/");
-        undo.requireSameEnsemble(past.zxid);
         try (var progress = feedback.progress("Comparing znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
-            undo.compareSubtree(new PlacedZnode(past.top, Objects.requireNonNull(past.tree.find(past.top))), progress);
-            undo.reads.finish();
-            undo.contents.finish();
-            undo.listFirst();
+            plan = RestorePlanner.plan(past, client, top, top, true, progress);
         }
+        exposure = TenantExposure.ofUndo(past, top);
+        hadTenants = !past.tenants().isEmpty();
+    }
+
+    /** Plans to bring back what one change has deleted or overwritten. It changes nothing. */
+    public static SubtreeUndo of(Loss loss, ZooKeeper client, Feedback feedback)
+            throws KeeperException, InterruptedException {
+        ZnodeChange change = loss.change();
+        if (!change.restorable()) {
+            throw CliException.usage("An undo deletes nothing, and restores no ephemeral znode");
+        }
+        var tree = new LostTree(loss);
+        requireRestorable(tree.top());
+        requireSameEnsemble(loss.later(), client);
+        var undo = new SubtreeUndo(tree, tree.top(), client, feedback);
+        if (change.after() != null && undo.plan.creations.isEmpty()) {
+            undo.plan.counters.clear(); // the undo of a write changes no other znode
+        }
+        undo.listFirst(client, tree::lostMs);
         return undo;
     }
 
+    /** Plans to bring back a whole subtree of an earlier tree. It changes nothing. */
+    public static SubtreeUndo of(OfflineTree past, String top, ZooKeeper client, Feedback feedback)
+            throws KeeperException, InterruptedException {
+        requireRestorable(top);
+        if (past.find(top) == null) {
+            throw new CliException(ExitCode.NOT_FOUND, top + " did not exist at zxid " + Units.hex(past.lastZxid()));
+        }
+        requireSameEnsemble(past, client);
+        var undo = new SubtreeUndo(PastTree.of(past), top, client, feedback);
+        undo.listFirst(client, path -> null);
+        return undo;
+    }
+
+    private static void requireRestorable(String top) {
+        if (ZnodePath.contains(RestorePlan.SYSTEM_PATH, top)) {
+            throw CliException.usage(top + " belongs to the ensemble itself, and cannot be restored");
+        }
+    }
+
     /** The client port and the admin ports are given separately. One ensemble's past must not go into another. */
-    private void requireSameEnsemble(long zxid) throws KeeperException, InterruptedException {
+    private static void requireSameEnsemble(OfflineTree past, ZooKeeper client)
+            throws KeeperException, InterruptedException {
         ZnodeState then = Objects.requireNonNull(past.find(CONFIG)).state();
+        client.sync(ZnodePath.ROOT);
         Stat now = client.exists(CONFIG, false);
         boolean same = now != null
-                && (now.getMzxid() > zxid || (now.getMzxid() == then.mzxid() && now.getMtime() == then.mtimeMs()));
+                && (now.getMzxid() > past.lastZxid()
+                        || (now.getMzxid() == then.mzxid() && now.getMtime() == then.mtimeMs()));
         if (!same) {
             throw CliException.usage("--server and --endpoints belong to different ensembles");
         }
     }
 
-    private void compareSubtree(PlacedZnode znode, Progress progress) throws KeeperException, InterruptedException {
-        String path = znode.path();
-        if (path.equals(RestorePlan.SYSTEM_PATH)) {
-            return;
-        }
-        progress.advance(1);
-        if (znode.state().ephemeralOwner() != 0) {
-            ephemerals++;
-            return;
-        }
-        long place = visited++;
-        reads.add(Kind.STAT, path, 0, result -> onStat(place, znode, path, result));
-        for (var children = past.children(znode.znode()); children.hasNext(); ) {
-            compareSubtree(znode.child(children.next()), progress);
-        }
-    }
-
-    private void onStat(long place, PlacedZnode znode, String path, Result result)
+    private void listFirst(ZooKeeper client, Function<String, @Nullable Long> lostMs)
             throws KeeperException, InterruptedException {
-        if (Pipeline.isGone(result.code())) {
-            missing++;
-            missingHash = 31 * missingHash + path.hashCode();
-            note(place, new Found(znode, null, false));
-            return;
-        } else if (Pipeline.isDenied(result.code())) {
-            unreadablePaths.add(path);
-            return;
+        for (Creation creation : plan.creations.subList(0, Math.min(MAX_LISTED, plan.creations.size()))) {
+            String path = creation.znode().path();
+            listed.add(new Write(path, true, true, true, content(creation.znode()), null, lostMs.apply(path)));
         }
-        Pipeline.check(result.code(), path);
-        Stat live = Objects.requireNonNull(result.stat());
-        if (live.getEphemeralOwner() != 0) {
-            ephemerals++;
-            return;
-        }
-        contents.add(znode, path, live, outcome -> {
-            switch (outcome) {
-                case EQUAL -> unchanged++;
-                case UNREADABLE -> unreadablePaths.add(path);
-                default -> {
-                    changed++;
-                    // A sum, because the outcomes arrive in any order.
-                    changedHash += Hash.mix(Hash.mix(place, live.getMzxid()), live.getAversion());
-                    note(place, new Found(znode, live, outcome.hasOtherAcl()));
-                }
-            }
-        });
-    }
-
-    private void note(long place, Found found) {
-        first.put(place, found);
-        if (first.size() > MAX_LISTED) {
-            first.pollLastEntry();
-        }
-    }
-
-    /** Reads the live data of the first differences. */
-    private void listFirst() throws KeeperException, InterruptedException {
-        var present = new HashMap<String, @Nullable Data>();
-        for (Found found : first.values()) {
-            Stat live = found.live();
-            String path = found.then().path();
-            if (live != null) {
-                reads.add(Kind.DATA, path, live.getDataLength(), result -> {
-                    if (!Pipeline.isGone(result.code()) && !Pipeline.isDenied(result.code())) {
-                        Pipeline.check(result.code(), path);
-                        present.put(path, Data.of(result.data()));
-                    }
-                });
-            }
+        List<Overwrite> overwrites = plan.overwrites.stream()
+                .limit(MAX_LISTED - listed.size())
+                .sorted(Comparator.comparing(each -> each.znode().path()))
+                .toList();
+        var present = new HashMap<String, Content>();
+        var reads = new Pipeline();
+        for (Overwrite each : overwrites) {
+            readLive(client, reads, each.znode().path(), present);
         }
         reads.finish();
-        for (Found found : first.values()) {
-            String path = found.then().path();
-            listed.add(new Difference(
+        for (Overwrite each : overwrites) {
+            String path = each.znode().path();
+            listed.add(new Write(
                     path,
-                    found.live() == null,
-                    found.otherAcl(),
-                    Data.of(found.then().data()),
-                    present.get(path)));
+                    false,
+                    each.data(),
+                    each.acl(),
+                    content(each.znode()),
+                    present.get(path),
+                    lostMs.apply(path)));
         }
+    }
+
+    private static Content content(PlacedZnode znode) {
+        return Content.of(znode.state().data(), znode.state().acl());
+    }
+
+    /** The callback cuts the data, so that 200 large values never wait on the heap together. */
+    private static void readLive(ZooKeeper client, Pipeline reads, String path, Map<String, Content> into)
+            throws KeeperException, InterruptedException {
+        reads.send(done -> client.getData(
+                path,
+                false,
+                (code, same, context, data, stat) -> {
+                    Content value = Content.of(data == null ? null : new Bytes(data), List.of());
+                    done.accept(() -> {
+                        if (isRead(code, path)) {
+                            into.put(path, value);
+                        }
+                    });
+                },
+                null));
+        reads.send(done -> client.getACL(
+                path,
+                null,
+                (code, same, context, acl, stat) -> done.accept(() -> {
+                    Content value = into.remove(path);
+                    if (isRead(code, path) && value != null) {
+                        List<String> lines = Content.of(
+                                        null,
+                                        acl.stream().map(SubtreeUndo::entry).toList())
+                                .acl();
+                        into.put(path, new Content(value.data(), value.dataBytes(), lines));
+                    }
+                }),
+                null));
+    }
+
+    private static boolean isRead(int code, String path) throws KeeperException {
+        if (Pipeline.isGone(code) || Pipeline.isDenied(code)) {
+            return false;
+        }
+        Pipeline.check(code, path);
+        return true;
+    }
+
+    private static Acl entry(ACL live) {
+        return new Acl(
+                live.getPerms(),
+                new AuthIdentity(live.getId().getScheme(), live.getId().getId()));
     }
 
     public Counts counts() {
-        return new Counts(missing, changed, unchanged, ephemerals, unreadablePaths.size());
+        return new Counts(
+                plan.creations.size(),
+                plan.overwrites.size(),
+                plan.kept - plan.unreadable.size(),
+                plan.ephemerals,
+                plan.unreadable.size(),
+                plan.counters.steps(SequenceCounters.MAX_STEPS));
+    }
+
+    /** Returns the first of the writes to missing and changed znodes. */
+    public List<Write> writes() {
+        return listed;
+    }
+
+    /** Returns what it costs to advance the sequence counters, and which ones stay behind. */
+    public List<String> counterRemarks() {
+        return Stream.concat(
+                        plan.counters.describeCost(SequenceCounters.MAX_STEPS).stream(),
+                        SequenceCounters.describeSkipped(plan.counters.skipped()).stream())
+                .toList();
     }
 
     /** Returns the tops of the subtrees that could not be compared. */
     public List<String> denied() {
-        return unreadablePaths.stream()
-                .filter(path -> path.equals(top) || !unreadablePaths.contains(ZnodePath.parent(path)))
+        Set<String> all = Set.copyOf(plan.unreadable);
+        return all.stream()
+                .filter(path -> path.equals(ZnodePath.ROOT) || !all.contains(ZnodePath.parent(path)))
                 .toList();
     }
 
-    /** Returns a value that changes when a client writes one of the znodes that differ, or deletes another. */
-    public String fingerprint() {
-        return Units.hex(missingHash) + "/" + Units.hex(changedHash);
-    }
-
-    /** Returns the first of the missing and changed znodes. */
-    public List<Difference> differences() {
-        return listed;
-    }
-
     /**
-     * Creates the missing znodes. It deletes nothing, so znodes that were created since stay.
+     * Executes the plan. It deletes nothing, and overwrites nothing that a client has written since the plan was made.
      *
-     * @param previewed the {@link #fingerprint} of the comparison that the user has confirmed
+     * @param overwrite whether the changed znodes are written too
      */
-    public SubtreeRestore.Result apply(boolean overwrite, String previewed, Denials live)
+    public SubtreeRestore.Result apply(ZooKeeper client, boolean overwrite, Denials live, Feedback feedback)
             throws KeeperException, InterruptedException {
-        String exposure = TenantExposure.ofCopy(past, top, top, live).orElse(null);
-        if (exposure != null) {
+        String exposed = exposure.evaluate(live).orElse(null);
+        if (exposed != null) {
             throw new CliException(
                     ExitCode.CONFLICT,
-                    "Nothing was restored. The tenant is gone, so " + exposure + ". Create the tenant again first");
+                    "Nothing was restored. The tenant is gone, so " + exposed + ". Create the tenant again first");
         }
-        if (overwrite ? !previewed.equals(fingerprint()) : !previewed.startsWith(Units.hex(missingHash) + "/")) {
-            throw new CliException(
-                    ExitCode.CONFLICT, "Nothing was restored, because a client has written there since the preview");
-        }
-        return SubtreeRestore.prepare(past, client, live, top, top, overwrite, feedback)
+        client.sync(ZnodePath.ROOT);
+        Existing existing = overwrite ? Existing.OVERWRITE_IF_UNCHANGED : Existing.KEEP;
+        return SubtreeRestore.prepare(plan, client, hadTenants ? live : null, existing, feedback)
                 .run();
     }
 }

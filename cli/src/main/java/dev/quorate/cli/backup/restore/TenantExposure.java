@@ -11,6 +11,7 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Tenant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import org.apache.zookeeper.KeeperException;
@@ -41,6 +42,49 @@ public final class TenantExposure {
     public static Optional<String> ofCopy(PastTree tree, String from, String to, Denials live)
             throws KeeperException, InterruptedException {
         var exposed = new ArrayList<String>();
+        for (Part part : parts(tree, from, to)) {
+            if (!part.isOwned(live)) {
+                describe(tree, part.tenant(), part.top()).ifPresent(exposed::add);
+            }
+        }
+        return sentence(exposed);
+    }
+
+    /** The outcome of {@link #ofCopy} for the tenants of a later time. */
+    interface Deferred {
+        Optional<String> evaluate(Denials live) throws KeeperException, InterruptedException;
+    }
+
+    /** The result does not refer to the tree. */
+    static Deferred ofUndo(PastTree tree, String top) {
+        var described = new LinkedHashMap<Part, String>();
+        for (Part part : parts(tree, top, top)) {
+            describe(tree, part.tenant(), part.top()).ifPresent(text -> described.put(part, text));
+        }
+        return live -> {
+            var exposed = new ArrayList<String>();
+            for (var entry : described.entrySet()) {
+                if (!entry.getKey().isOwned(live)) {
+                    exposed.add(entry.getValue());
+                }
+            }
+            return sentence(exposed);
+        };
+    }
+
+    /** What a copy takes of one tenant, and puts at {@code place}. */
+    private record Part(
+            Tenant tenant,
+            String top,
+            String place,
+            @Nullable String formerRoot) {
+        boolean isOwned(Denials live) throws KeeperException, InterruptedException {
+            return live.belongsToTenant(place, formerRoot);
+        }
+    }
+
+    private static List<Part> parts(PastTree tree, String from, String to) {
+        var parts = new ArrayList<Part>();
         for (Tenant tenant : tree.tenants().all()) {
             boolean isBelow = tenant.isAtOrBelow(from);
             if (isBelow || tenant.contains(from)) {
@@ -49,12 +93,10 @@ public final class TenantExposure {
                         ? to
                         : ZnodePath.child(to, top.substring(from.length()).replaceFirst("^/", ""));
                 Tenant former = tree.tenants().containing(place);
-                if (!live.belongsToTenant(place, former == null ? null : former.path())) {
-                    describe(tree, tenant, top).ifPresent(exposed::add);
-                }
+                parts.add(new Part(tenant, top, place, former == null ? null : former.path()));
             }
         }
-        return sentence(exposed);
+        return parts;
     }
 
     private static Optional<String> describe(PastTree tree, Tenant tenant, String top) {

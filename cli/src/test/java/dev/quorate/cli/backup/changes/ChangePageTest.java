@@ -12,9 +12,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the pages which one replay keeps are those that a replay for each would give. */
 class ChangePageTest {
-    private static List<ChangePage> pages(List<ZnodeChange> changes, long toZxid) {
+    private static List<ChangePage> pages(List<ZnodeChange> changes, Position before) {
         var newest = new ChangePage.Newest();
-        changes.stream().filter(change -> change.zxid() <= toZxid).forEach(newest::add);
+        changes.stream()
+                .filter(change -> change.position().compareTo(before) < 0)
+                .forEach(newest::add);
         return newest.pages(null);
     }
 
@@ -29,33 +31,39 @@ class ChangePageTest {
             long zxid = random.nextInt(20) == 0 ? 1 + random.nextInt(i + 1) : i + 1; // folds arrive late
             for (int op = random.nextInt(100) == 0 ? random.nextInt(300) : 0; op >= 0; op--) {
                 changes.add(new ZnodeChange(
-                        zxid,
+                        new Position(zxid, changes.size()),
                         zxid - 1,
-                        zxid - 1,
+                        0,
                         0,
                         author,
                         ZnodeChange.Kind.SET_DATA,
                         "",
                         "/" + changes.size(),
                         1,
+                        true,
                         content,
-                        content));
+                        content,
+                        false,
+                        null,
+                        null));
             }
         }
 
-        List<ChangePage> kept = pages(changes, Long.MAX_VALUE);
+        List<ChangePage> kept = pages(changes, new Position(Long.MAX_VALUE, 0));
         assertThat(kept).hasSizeGreaterThan(1);
-        assertThat(kept.getFirst().changes()).isSortedAccordingTo(Comparator.comparingLong(change -> -change.zxid()));
+        assertThat(kept.getFirst().changes())
+                .isSortedAccordingTo(Comparator.comparing(ZnodeChange::position).reversed());
         assertThat(kept.stream()
                         .mapToLong(page -> 2L * dataBytes * page.changes().size())
                         .sum())
                 .isLessThan(32 << 20);
-        assertThat(kept.getLast().olderZxid() == null).isEqualTo(dataBytes == 0);
+        assertThat(kept.getLast().older() == null).isEqualTo(dataBytes == 0);
         for (int i = 1; i < kept.size(); i++) {
+            assertThat(kept.get(i).matches()).isEqualTo(changes.size() - (long) i * ChangePage.SIZE);
             assertThat(kept.get(i))
                     .isEqualTo(pages(
                                     changes,
-                                    Objects.requireNonNull(kept.get(i - 1).olderZxid()))
+                                    Objects.requireNonNull(kept.get(i - 1).older()))
                             .getFirst());
         }
     }

@@ -3,54 +3,163 @@ package dev.quorate.cli.backup.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.backup.changes.ZnodeChange.Kind;
+import dev.quorate.ensemble.offline.LoggedTxn;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Txn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests which deletes the console's history shows, and undoes, as one change. */
+/** Tests which deletes are shown, and undone, as one change. The console's {@code UndoModelTest} draws whole histories. */
 class DeleteFolderTest {
+    private static final long A = 0xa;
+    private static final long B = 0xb;
+
     private final List<String> rows = new ArrayList<>();
-    private final DeleteFolder folder = new DeleteFolder(
-            row -> rows.add(row.kind() + " " + row.path() + " " + row.znodes() + " after " + row.undoZxid()));
+    private ChangeReader reader = reader(0);
     private long zxid;
-    private long timeMs;
+    private long timeMs = 1_000_000;
 
-    private void add(String session, Kind kind, String path) {
-        var author = new ZnodeChange.Author(session, "", List.of());
-        folder.add(new ZnodeChange(zxid + 1, zxid, zxid, timeMs, author, kind, "", path, 1, null, null));
-        zxid++;
+    private ChangeReader reader(long sinceMs) {
+        return new ChangeReader(
+                "/",
+                sinceMs,
+                Set.of(Kind.DELETE, Kind.DELETE_CHILDREN),
+                row -> rows.add(row.path()
+                        + (row.kind() == Kind.DELETE ? " " : "/* ")
+                        + row.znodes()
+                        + (row.cut() ? ", cut" : "")
+                        + (row.earlier() == null
+                                ? ""
+                                : ", " + row.earlier().znodes() + " earlier in "
+                                        + row.earlier().path())
+                        + (row.otherSession() == null ? "" : ", beside " + row.otherSession())));
     }
 
-    @Test
-    void deleteThatStoppedMidwayIsOneChange() {
-        for (int i = 0; i < 130; i++) {
-            add("a", Kind.DELETE, "/app/old/" + i / 40 + "/" + i);
+    private void add(long session, Command command) {
+        var txn = new Txn(new Origin(1, 1, 1), zxid, new Caller(session, List.of()), command, 0);
+        reader.onTxn(new LoggedTxn(zxid, ++zxid, ++timeMs, txn, null));
+    }
+
+    private void delete(long session, String... paths) {
+        for (String path : paths) {
+            add(session, new Command.Delete(path, -1));
         }
-        add("a", Kind.DELETE, "/other/lock");
-        folder.finish();
-        assertThat(rows)
-                .containsExactlyInAnyOrder("DELETE_CHILDREN /app/old 130 after 0", "DELETE /other/lock 1 after 130");
+    }
+
+    private void create(String path) {
+        add(B, new Command.Create(path, null, Acl.OPEN, CreateMode.PERSISTENT));
+    }
+
+    private List<String> finish() {
+        reader.finish();
+        return rows;
     }
 
     @Test
-    void pauseDoesNotSplitADelete() {
-        add("a", Kind.DELETE, "/app/old/1");
-        add("b", Kind.SET_DATA, "/app/busy");
-        timeMs += 4000;
-        add("a", Kind.DELETE, "/app/old/2");
-        add("a", Kind.DELETE, "/app/old");
-        folder.finish();
-        assertThat(rows).containsExactly("SET_DATA /app/busy 1 after 1", "DELETE /app/old 3 after 0");
+    void largeDeleteThatStoppedMidwayIsOneChange() {
+        for (int i = 0; i < 130; i++) {
+            delete(A, "/app/old/" + i / 40 + "/" + i);
+        }
+        delete(A, "/other/lock");
+        assertThat(finish()).containsExactlyInAnyOrder("/app/old/* 130", "/other/lock 1");
     }
 
     @Test
-    void writeDuringThePauseSplitsItSoThatTheUndoKeepsThatWrite() {
-        add("a", Kind.DELETE, "/app/old/1");
-        add("b", Kind.SET_DATA, "/app/old/2");
-        timeMs += 4000;
-        add("a", Kind.DELETE, "/app/old/2");
-        add("a", Kind.DELETE, "/app/old");
-        folder.finish();
-        assertThat(rows).contains("DELETE /app/old/1 1 after 0", "DELETE /app/old 2 after 2");
+    void smallDeleteThatStoppedMidwayNamesItsStart() {
+        delete(A, "/app/a/1", "/app/a", "/app/b/1");
+        assertThat(finish()).containsExactlyInAnyOrder("/app/a 2", "/app/b/1 1, 2 earlier in /app");
+    }
+
+    @Test
+    void neitherAPauseNorAWriteSplitsADelete() {
+        delete(A, "/app/old/1");
+        add(B, new Command.SetData("/app/old/2", null, -1));
+        timeMs += 50_000;
+        delete(A, "/app/old/2", "/app/old/3", "/app/old");
+        assertThat(finish()).containsExactly("/app/old 4");
+    }
+
+    @Test
+    void deleteAfterALongPauseNamesItsStart() {
+        delete(A, "/app/1");
+        timeMs += 3_600_000;
+        delete(A, "/app/2", "/app");
+        assertThat(finish()).containsExactly("/app/1 1", "/app 2, 1 earlier in /app");
+    }
+
+    @Test
+    void consumerDoesNotKeepAnOldDeleteOpen() {
+        delete(A, "/app/config/obsolete");
+        for (int i = 0; i < 3; i++) {
+            timeMs += 40_000;
+            delete(A, "/app/jobs/" + i);
+            create("/app/jobs/" + (i + 1));
+        }
+        delete(A, "/app/jobs/3", "/app/jobs", "/app/config", "/app");
+        assertThat(finish()).endsWith("/app 4, 4 earlier in /app");
+    }
+
+    @Test
+    void drainedJobsAreNotPartOfTheDeleteThatFollows() {
+        for (int i = 0; i < 30; i++) {
+            delete(A, "/q/" + i);
+            timeMs += 200;
+        }
+        delete(A, "/q/30", "/q/31", "/q");
+        assertThat(finish()).containsExactly("/q/* 30", "/q 3, 30 earlier in /q");
+    }
+
+    @Test
+    void throttledDeleteIsOneChange() {
+        for (int i = 0; i < 30; i++) {
+            timeMs += 200;
+            delete(A, "/q/" + i);
+        }
+        delete(A, "/q");
+        assertThat(finish()).containsExactly("/q 31");
+    }
+
+    @Test
+    void containerThatTheEnsembleDeletesMeanwhileSplitsNothing() {
+        delete(A, "/app/container/1");
+        add(0, new Command.DeleteContainer("/app/container"));
+        delete(A, "/app");
+        assertThat(finish()).containsExactlyInAnyOrder("/app 2", "/app/container 1, beside 0xa");
+    }
+
+    @Test
+    void deleteThatAnotherSessionFinishesNamesTheFirst() {
+        delete(A, "/app/db/1");
+        delete(B, "/app/db/2", "/app/db", "/app");
+        assertThat(finish()).contains("/app 3, beside 0xa");
+    }
+
+    @Test
+    void deleteAtTheStartOfTheLogIsMarkedUnlessItsSessionIsNewer() {
+        zxid = 100;
+        reader.onStart(zxid, timeMs);
+        delete(A, "/old/2", "/old");
+        add(0, new Command.CreateSession(30_000));
+        delete(zxid, "/new");
+        timeMs += 61_000;
+        delete(A, "/later");
+        assertThat(finish()).containsExactlyInAnyOrder("/old 2, cut", "/new 1", "/later 1");
+    }
+
+    @Test
+    void deleteAtTheStartOfThePeriodIsMarked() {
+        reader = reader(timeMs + 100_000);
+        for (int i = 0; i < 4; i++) {
+            delete(A, "/app/" + i);
+            timeMs += 30_000;
+        }
+        delete(A, "/app", "/inside");
+        assertThat(finish()).containsExactly("/app 3, cut", "/inside 1");
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.cli.backup.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.cli.backup.changes.Change;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class DeleteBurstsTest {
         delete("a", "/app/jobs2", 80_000);
         delete("a", "/app/late", 200_000);
 
-        assertThat(bursts.finish()).extracting(Change::zxid).isEqualTo("3");
+        bursts.finish();
         assertThat(lines)
                 .containsExactly(
                         "1 /app/old",

@@ -246,7 +246,7 @@ class BatchedRestoreTest {
         SubtreeRestore restore = prepare(backup, "/raced", false);
         Subtrees.create(client, Subtrees.flat("/raced", 1), NEW);
 
-        assertThat(restore.run()).isEqualTo(new SubtreeRestore.Result(3003, 0, 2, 0));
+        assertThat(restore.run()).isEqualTo(new SubtreeRestore.Result(3003, 0, 2, 0, List.of()));
         assertThat(client.getData("/raced/0", false, null)).isEqualTo(NEW);
     }
 

@@ -96,6 +96,11 @@ class SubtreeRestoreTest {
 
     private SubtreeRestore prepare(String backup, String path, Feedback feedback)
             throws IOException, InterruptedException {
+        return prepare(backup, path, false, feedback);
+    }
+
+    private SubtreeRestore prepare(String backup, String path, boolean overwrite, Feedback feedback)
+            throws IOException, InterruptedException {
         try (Location location = Location.parseBackup(backup, new S3Options())) {
             var tenants = new KnownTenants(() -> {
                 throw CliException.usage("There is no admin token");
@@ -107,7 +112,7 @@ class SubtreeRestoreTest {
                     live,
                     path,
                     path,
-                    false,
+                    overwrite,
                     feedback);
         }
     }
@@ -241,15 +246,45 @@ class SubtreeRestoreTest {
         client.create("/n/app/lock", null, OPEN_ACL_UNSAFE, CreateMode.CONTAINER);
         create("/n/app/lock/holder");
         useIds("/n", 2);
+        client.create("/n/member-", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
         useIds("/n/app/ids", 5);
         useIds("/n/app/lock", 5);
         String backup = backUp("numbered");
         ZKUtil.deleteRecursive(client, "/n");
 
-        assertThat(cli.ok("restore", backup, "--path", "/n/app").err()).isEmpty();
-        assertThat(nextId("/n")).isEqualTo(3);
+        assertThat(cli.ok("restore", backup, "--path", "/n/app").err())
+                .contains("creates and deletes a child 8 times, most often below /n/app/ids");
+        assertThat(nextId("/n")).isEqualTo(4);
         assertThat(nextId("/n/app/ids")).isEqualTo(5);
         assertThat(nextId("/n/app/lock")).isEqualTo(1);
+    }
+
+    @Test
+    void counterOfAParentWithOnlyNamedChildrenIsLeftAndNamed() throws Exception {
+        create("/registry", "/registry/workers", "/registry/hosts", "/registry/hosts/a");
+        client.create("/registry/workers/w", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        useIds("/registry/workers", 5);
+        useIds("/registry/hosts", 5);
+        String backup = backUp("registry");
+        ZKUtil.deleteRecursive(client, "/registry");
+
+        Cli.Run run = cli.ok("restore", backup, "--path", "/registry");
+        assertThat(run.out()).contains("not advanced for /registry/workers, /registry/hosts");
+        assertThat(run.err()).isEmpty();
+        assertThat(nextId("/registry/workers")).isZero();
+        assertThat(nextId("/registry/hosts")).isEqualTo(1);
+    }
+
+    @Test
+    void overwriteReplacesAWriteThatFollowsItsComparison() throws Exception {
+        create("/forced");
+        String backup = backUp("forced");
+        client.setData("/forced", null, -1);
+        SubtreeRestore restore = prepare(backup, "/forced", true, terminal);
+        client.setData("/forced", new byte[1], -1);
+
+        assertThat(restore.run().overwritten()).isEqualTo(1);
+        assertThat(client.getData("/forced", false, null)).asString(UTF_8).isEqualTo("old");
     }
 
     @Test

@@ -44,8 +44,6 @@ final class DataRows {
     private static final Baseline SAVE = saving(Shape.WIDE);
 
     /** The subtree {@link #UNDO_ROOT} was whole at this zxid, and has been deleted since. */
-    private record Accident(long sinceMs, String zxid) {}
-
     private DataRows() {}
 
     static List<Group> groups() {
@@ -230,56 +228,65 @@ final class DataRows {
         });
     }
 
-    private static Accident accident(Lab lab, int size) throws Exception {
+    /** Returns the time at which it began. */
+    private static long accident(Lab lab, int size) throws Exception {
         return tree(lab, size).with(multis -> {
             ZooKeeper client = multis.client();
             if (client.exists(UNDO_ROOT, false) != null) {
                 ZKUtil.deleteRecursive(client, UNDO_ROOT);
             }
             long sinceMs = System.currentTimeMillis();
-            long zxid = 0;
             for (int i = 0; i < UNDONE; i++) {
                 String path = i == 0 ? UNDO_ROOT : UNDO_ROOT + "/" + i;
                 client.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
                 for (int change = 0; change < 4; change++) {
-                    zxid = client.setData(path, Shape.WIDE.data(change), -1).getMzxid();
+                    client.setData(path, Shape.WIDE.data(change), -1);
                 }
             }
             ZKUtil.deleteRecursive(client, UNDO_ROOT);
-            return new Accident(sinceMs, "0x" + Long.toHexString(zxid));
+            return sinceMs;
         });
     }
 
-    private static Cost history(Lab lab, int size, boolean laterPage) throws Exception {
-        var query = new HashMap<String, Object>(Map.of("path", UNDO_ROOT, "toZxid", "", "session", ""));
-        query.put("sinceMs", accident(lab, size).sinceMs());
+    private static Map<String, Object> query(Lab lab, int size) throws Exception {
+        var query = new HashMap<String, Object>(Map.of("path", UNDO_ROOT, "before", "", "session", ""));
+        query.put("sinceMs", accident(lab, size));
         query.put("kinds", List.of("CREATE", "SET_DATA", "SET_ACL", "DELETE", "DELETE_CHILDREN"));
+        return query;
+    }
+
+    private static Cost history(Lab lab, int size, boolean laterPage) throws Exception {
+        Map<String, Object> query = query(lab, size);
         try (var console = new Console(lab, lab.quorate())) {
             if (laterPage) {
                 query.put(
-                        "toZxid",
-                        console.call("history", query).required("olderZxid").asText());
+                        "before",
+                        console.call("history", query).required("older").asText());
             }
             return console.time("history", query, page -> page.path("changes").size() >= UNDONE);
         }
     }
 
     private static Cost undo(Lab lab, int size, boolean confirmed) throws Exception {
-        var request = new HashMap<String, Object>(
-                Map.of("path", UNDO_ROOT, "zxid", accident(lab, size).zxid()));
+        Map<String, Object> query = query(lab, size);
         try (var console = new Console(lab, lab.quorate())) {
+            var row = console.call("history", query).requiredAt("/changes/0");
+            Map<String, Object> choice = Map.of(
+                    "id", row.required("id").asText(),
+                    "session", row.requiredAt("/author/session").asText(),
+                    "fromMs", row.required("firstTimeMs").asLong(),
+                    "withEarlier", false);
             if (!confirmed) {
                 return console.time(
                         "preview-undo",
-                        request,
+                        choice,
                         preview -> preview.at("/counts/missing").asInt() == UNDONE);
             }
-            String fingerprint = console.call("preview-undo", request)
-                    .required("fingerprint")
-                    .asText();
-            request.putAll(Map.of("fingerprint", fingerprint, "overwrite", false, "job", "undo"));
+            String plan = console.call("preview-undo", choice).required("plan").asText();
             return console.time(
-                    "undo", request, undone -> undone.path("created").asInt() == UNDONE);
+                    "undo",
+                    Map.of("plan", plan, "overwrite", false, "job", "undo"),
+                    undone -> undone.path("created").asInt() == UNDONE);
         }
     }
 

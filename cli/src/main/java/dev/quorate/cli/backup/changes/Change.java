@@ -1,6 +1,7 @@
-package dev.quorate.cli.backup.inspect;
+package dev.quorate.cli.backup.changes;
 
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.ZnodePath;
 import dev.quorate.ensemble.offline.LoggedTxn;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Command;
@@ -40,23 +41,12 @@ public record Change(
     public static List<Change> of(LoggedTxn logged) {
         Txn txn = logged.txn();
         Outcome outcome = logged.outcome();
-        List<? extends Command> commands =
-                txn.command() instanceof Command.Multi multi ? multi.ops() : List.of(txn.command());
-        long sessionId = switch (txn.command()) {
-            case Command.CreateSession create -> logged.zxid();
-            case Command.AttachSession attach -> attach.sessionId();
-            case Command.CloseSession close -> close.sessionId();
-            default -> txn.caller().sessionId();
-        };
-        String client = txn.caller().identities().stream()
-                .filter(identity -> identity.scheme().equals("ip"))
-                .map(AuthIdentity::id)
-                .findFirst()
-                .orElse("");
+        List<? extends Command> commands = commands(txn);
+        String client = client(txn);
         String zxid = Units.hex(logged.zxid());
         String before = Units.hex(logged.previousZxid());
         String time = TIME.format(Instant.ofEpochMilli(logged.timeMs()));
-        String session = Units.hex(sessionId);
+        String session = Units.hex(sessionId(logged));
         var changes = new ArrayList<Change>();
         for (int i = 0; i < commands.size(); i++) {
             Outcome own =
@@ -74,15 +64,36 @@ public record Change(
         return changes;
     }
 
-    Change withPath(String other) {
+    static List<? extends Command> commands(Txn txn) {
+        return txn.command() instanceof Command.Multi multi ? multi.ops() : List.of(txn.command());
+    }
+
+    static long sessionId(LoggedTxn logged) {
+        return switch (logged.txn().command()) {
+            case Command.CreateSession create -> logged.zxid();
+            case Command.AttachSession attach -> attach.sessionId();
+            case Command.CloseSession close -> close.sessionId();
+            default -> logged.txn().caller().sessionId();
+        };
+    }
+
+    static String client(Txn txn) {
+        return txn.caller().identities().stream()
+                .filter(identity -> identity.scheme().equals("ip"))
+                .map(AuthIdentity::id)
+                .findFirst()
+                .orElse("");
+    }
+
+    public Change withPath(String other) {
         return new Change(zxid, before, time, session, client, operation, other, result);
     }
 
-    static boolean deletes(String operation) {
+    public static boolean deletes(String operation) {
         return operation.equals("delete") || operation.equals("deleteContainer") || operation.equals("removeRecursive");
     }
 
-    private static String operation(Command command) {
+    static String operation(Command command) {
         if (command instanceof Command.CloseSession close && close.expired()) {
             return "expireSession";
         }
@@ -90,7 +101,7 @@ public record Change(
         return Character.toLowerCase(name.charAt(0)) + name.substring(1);
     }
 
-    private static String path(Command command) {
+    static String path(Command command) {
         return switch (command) {
             case Command.Op op -> op.path();
             case Command.SetAcl set -> set.path();
@@ -100,7 +111,13 @@ public record Change(
         };
     }
 
-    private static String result(Outcome outcome) {
+    /** Returns whether the transaction only advances sequence counters, for a restore. */
+    public static boolean advancesCounters(Txn txn) {
+        return txn.command() instanceof Command.Multi multi
+                && multi.ops().stream().allMatch(op -> op.path().endsWith("/" + ZnodePath.SCRATCH_NAME));
+    }
+
+    static String result(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Failed failed -> failed.error().name();
             case Outcome.MultiFailed failed -> "ROLLED_BACK";
