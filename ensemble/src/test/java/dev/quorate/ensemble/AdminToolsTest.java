@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.RawClient;
 import java.io.IOException;
@@ -331,6 +333,36 @@ class AdminToolsTest {
             assertThat(word(port, "ruok")).isEqualTo("imok");
             assertThat(word(port, "srvr")).contains("Mode: standalone");
             assertThat(word(port, "isro")).contains("not in the whitelist");
+        }
+    }
+
+    @Test
+    void whitelistThatEqualsTheDefaultListsClientsUntilItIsUnset() throws Exception {
+        try (var ensemble = new TestEnsemble(folder, 1, "4lw.commands.whitelist=" + Settings.WORDS.defaultText())) {
+            var port = ensemble.socketAddress(1);
+            assertThat(word(port, "stat")).containsPattern("Clients:\n" + CLIENT);
+
+            assertThat(ensemble.server(1).settings().replace(Map.of())).isEmpty();
+            assertThat(word(port, "stat")).contains("\nClients:\n\nLatency");
+        }
+    }
+
+    @Test
+    void eachRefusedWordAndCommandIsLoggedOnce() throws Exception {
+        var admin = FreePorts.nextAddress();
+        try (var ensemble = withAdminPort(admin, "");
+                var log = new CapturedLog("dev.quorate.ensemble.admin", Level.WARN)) {
+            for (String word : List.of("reqs", "aaaa", "aaab", "dump", "ruok", "dump", "cons", "cons")) {
+                word(ensemble.socketAddress(1), word);
+                get(admin, "/commands/" + word);
+            }
+            assertThat(log.messages())
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("word reqs", "does not offer"),
+                            line -> assertThat(line).contains("word dump", "4lw.commands.whitelist"),
+                            line -> assertThat(line).contains("/commands/dump", "quorate.adminDetails"),
+                            line -> assertThat(line).contains("word cons", "4lw.commands.whitelist"),
+                            line -> assertThat(line).contains("/commands/cons", "quorate.adminDetails"));
         }
     }
 

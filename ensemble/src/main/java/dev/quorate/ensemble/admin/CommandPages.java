@@ -9,9 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the read-only commands of ZooKeeper's AdminServer at {@code /commands/NAME}. As in ZooKeeper, an unknown
@@ -38,8 +41,11 @@ public final class CommandPages {
             "restore",
             "rest");
 
+    private static final Logger LOG = LoggerFactory.getLogger(CommandPages.class);
+
     private final Diagnostics member;
     private final List<Page> pages;
+    private final Set<String> loggedCommands = ConcurrentHashMap.newKeySet();
 
     private enum Trait {
         /** Reveals znode paths, session ids, client addresses or the member's file system. */
@@ -116,12 +122,11 @@ public final class CommandPages {
         if (name.isEmpty()) {
             reply.send(200, "text/html; charset=utf-8", index());
         } else if (NOT_READ_ONLY.contains(name)) {
-            refuse(403, name, "This server offers only the read-only commands", reply);
+            forbid(name, "This server offers only the read-only commands", reply);
         } else if (page == null) {
             refuse(200, name, "Unknown command: " + name, reply);
         } else if (page.traits().contains(Trait.DETAILS) && !member.settings().get(Settings.ADMIN_DETAILS)) {
-            refuse(
-                    403,
+            forbid(
                     name,
                     "This command is served only with " + Settings.ADMIN_DETAILS.key()
                             + "=true, because the admin port has no authentication",
@@ -133,6 +138,14 @@ public final class CommandPages {
                     body -> reply.send(200, AdminPages.JSON, body),
                     error -> reply.send(503, AdminPages.JSON, json(Map.of(), name, error)));
         }
+    }
+
+    /** A script's pipe hides the refusal. Only known names get here, so the log is bounded. */
+    private void forbid(String name, String reason, AdminPages.Reply reply) {
+        if (loggedCommands.add(name)) {
+            LOG.warn("Refused {}/{}: {}. This is logged once", ROOT, name, reason);
+        }
+        refuse(403, name, reason, reply);
     }
 
     /** Leaves the caller's thread, which may be the loop's. */

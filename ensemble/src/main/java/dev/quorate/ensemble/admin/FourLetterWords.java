@@ -1,7 +1,6 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.metrics.ConnectionStats;
-import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ConfigText;
 import dev.quorate.ensemble.zab.Zxid;
@@ -9,7 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers ZooKeeper's four-letter words in ZooKeeper's formats. Tools depend on the details: ZooKeeper's test client
@@ -21,10 +24,19 @@ public final class FourLetterWords {
 
     private static final Set<String> LONG_ANSWERS = Set.of("stat", "cons", "dump", "wchc", "wchp");
 
-    private final Diagnostics member;
+    private static final Set<String> OFFERED =
+            Set.of("conf cons crst dirs dump envi gtmk hash isro issd mntr ruok srst srvr stat stmk wchc wchp wchs"
+                    .split(" "));
+    private static final Logger LOG = LoggerFactory.getLogger(FourLetterWords.class);
 
-    public FourLetterWords(Diagnostics member) {
+    private final Diagnostics member;
+    private final BooleanSupplier isWhitelistSet;
+    private final Set<String> loggedWords = ConcurrentHashMap.newKeySet();
+
+    /** @param isWhitelistSet whether the user has set the whitelist, to any value */
+    public FourLetterWords(Diagnostics member, BooleanSupplier isWhitelistSet) {
         this.member = member;
+        this.isWhitelistSet = isWhitelistSet;
     }
 
     /**
@@ -34,7 +46,9 @@ public final class FourLetterWords {
      */
     public void answer(String request, Consumer<String> reply) {
         String word = request.substring(0, 4);
-        if (!isAllowed(word)) {
+        boolean isAllowed = isAllowed(word);
+        logRefusal(word, isAllowed);
+        if (!isAllowed) {
             reply.accept(word + " is not executed because it is not in the whitelist.\n");
             return;
         }
@@ -43,6 +57,22 @@ public final class FourLetterWords {
                 view -> render(word, request.substring(4).strip(), view),
                 reply,
                 error -> reply.accept(error + "\n"));
+    }
+
+    /** A script's pipe hides the refusal. Unknown words share one line, because any four letters are a word. */
+    private void logRefusal(String word, boolean isAllowed) {
+        if (!OFFERED.contains(word)) {
+            if (loggedWords.add("")) {
+                LOG.warn(
+                        "Refused the four-letter word {}, which this server does not offer. Further unknown words are not logged",
+                        word);
+            }
+        } else if (!isAllowed && loggedWords.add(word)) {
+            LOG.warn(
+                    "Refused the four-letter word {}, which is not in {}. This is logged once",
+                    word,
+                    Settings.WORDS.key());
+        }
     }
 
     /** As in ZooKeeper, {@code zkServer.sh} may always ask {@code srvr}, and read-only clients {@code isro}. */
@@ -99,9 +129,9 @@ public final class FourLetterWords {
 
     /** The default whitelist has {@code stat} for its counters, and must not reveal the clients to everyone. */
     private List<ConnectionStats.Snapshot> listedByStat() {
-        SettingValues settings = member.settings();
-        boolean hasDefaultWords = settings.get(Settings.WORDS).equals(SettingValues.DEFAULTS.get(Settings.WORDS));
-        return hasDefaultWords && !settings.get(Settings.ADMIN_DETAILS) ? List.of() : member.connections();
+        return isWhitelistSet.getAsBoolean() || member.settings().get(Settings.ADMIN_DETAILS)
+                ? member.connections()
+                : List.of();
     }
 
     private String setTraceMask(String argument) {

@@ -217,7 +217,7 @@ public final class Server implements AutoCloseable {
                 () -> config.conf(live.values(), clientPort(), secureClientPort()),
                 build.zooKeeperText(),
                 config.memory().budget());
-        var words = new FourLetterWords(diagnostics);
+        var words = new FourLetterWords(diagnostics, () -> live.overrides().containsKey(Settings.WORDS.key()));
         clients = new ClientServer(
                 network,
                 config.clients(),
