@@ -15,31 +15,43 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.URIParameter;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a JAAS file with the JDK's parser, as ZooKeeper does. Its errors quote nothing, because the file has passwords. */
 public final class JaasFile {
+    static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
+
     private static final String SCHEME = "quorate-text";
-    private static final Pattern LINE = Pattern.compile("Line (\\d+):");
+
+    /** In ZooKeeper's sections these only carry options, as its own module does. */
+    private static final Set<String> KAFKA_MODULES = Set.of(
+            "org.apache.kafka.common.security.plain.PlainLoginModule",
+            "org.apache.kafka.common.security.scram.ScramLoginModule");
 
     private JaasFile() {}
 
-    /** Returns null if the file lacks the section that the caller needs, or if that is empty. */
+    /** Parses the JDK's system property, which may be a file: URL, or have a second = that excludes other files. */
+    public static Path path(String property) {
+        return Path.of(property.replaceFirst("^=?(file:)?", ""));
+    }
+
+    /**
+     * Returns null if the file lacks the section that the caller needs, or if that is empty. In the result, ZooKeeper's
+     * module replaces Kafka's, whose classes no program here has.
+     */
     public static @Nullable Configuration read(Path file, String section) throws IOException {
-        var text = URI.create(
-                SCHEME + ":/" + HexFormat.of().formatHex(TextFiles.read(file).getBytes(UTF_8)));
+        String text = TextFiles.read(file);
+        var url = URI.create(SCHEME + ":/" + HexFormat.of().formatHex(text.getBytes(UTF_8)));
         Configuration jaas;
         try {
-            jaas = Configuration.getInstance("JavaLoginConfig", new URIParameter(text));
+            jaas = Configuration.getInstance("JavaLoginConfig", new URIParameter(url));
         } catch (GeneralSecurityException malformed) {
-            var line = LINE.matcher(String.valueOf(malformed.getCause()));
-            throw new IOException(
-                    line.find()
-                            ? "it is malformed: check line " + line.group(1) + ", and put values in double quotes"
-                            : "it is malformed: check for a missing };, a repeated section, a module without"
-                                    + " 'required', or an unknown system property in ${...}");
+            JaasSyntax.check(text);
+            throw new IOException("it is malformed: expected unique sections, and no ${...} that is empty");
         }
         var modules = jaas.getAppConfigurationEntry(section);
         if (modules == null) {
@@ -48,7 +60,21 @@ public final class JaasFile {
         for (var module : modules) {
             Utf8.requireIntact(module.getOptions().toString());
         }
-        return jaas;
+        return new Configuration() {
+            @Override
+            public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String name) {
+                var entries = jaas.getAppConfigurationEntry(name);
+                return entries == null
+                        ? null
+                        : Stream.of(entries).map(JaasFile::withoutKafka).toArray(AppConfigurationEntry[]::new);
+            }
+        };
+    }
+
+    private static AppConfigurationEntry withoutKafka(AppConfigurationEntry module) {
+        return KAFKA_MODULES.contains(module.getLoginModuleName())
+                ? new AppConfigurationEntry(DIGEST_MODULE, module.getControlFlag(), module.getOptions())
+                : module;
     }
 
     /**

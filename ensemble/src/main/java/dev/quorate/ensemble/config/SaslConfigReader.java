@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Builds the {@link SaslSettings} from a zoo.cfg, its JAAS file and its directory of users. */
 final class SaslConfigReader {
     private static final String USER_PREFIX = "user_";
-
-    /** These modules only carry the {@code user_} options. Many Kafka installations use the second one. */
-    private static final Set<String> PASSWORD_MODULES = Set.of(
-            "org.apache.zookeeper.server.auth.DigestLoginModule",
-            "org.apache.kafka.common.security.plain.PlainLoginModule");
-
     private static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
 
     private final ConfigFile file;
@@ -87,8 +80,7 @@ final class SaslConfigReader {
         if (!file.has(Settings.JAAS_FILE)) {
             return List.of();
         }
-        // The JDK also accepts a file: URL, and a second = that excludes other login configurations.
-        Path jaasFile = Path.of(values.get(Settings.JAAS_FILE).toString().replaceFirst("^=?(file:)?", ""));
+        Path jaasFile = JaasFile.path(values.get(Settings.JAAS_FILE).toString());
         String name = values.get(Settings.JAAS_SECTION);
         try {
             var jaas = JaasFile.read(jaasFile, name);
@@ -122,7 +114,7 @@ final class SaslConfigReader {
     private void addModule(AppConfigurationEntry module) {
         var options = new HashMap<String, String>();
         module.getOptions().forEach((key, value) -> options.put(key, (String) value));
-        if (PASSWORD_MODULES.contains(module.getLoginModuleName())) {
+        if (module.getLoginModuleName().equals(JaasFile.DIGEST_MODULE)) {
             hasPasswordModule = true;
             options.forEach((key, password) -> {
                 if (key.startsWith(USER_PREFIX)) {
@@ -136,8 +128,8 @@ final class SaslConfigReader {
         } else if (module.getLoginModuleName().equals(KERBEROS_MODULE)) {
             addKerberos(options.get("keyTab"), options.get("principal"));
         } else {
-            file.problem("The JAAS login module " + module.getLoginModuleName() + " is not supported: use"
-                    + " org.apache.zookeeper.server.auth.DigestLoginModule, " + KERBEROS_MODULE + " or "
+            file.problem("The JAAS login module " + module.getLoginModuleName() + " is not supported: use "
+                    + JaasFile.DIGEST_MODULE + ", " + KERBEROS_MODULE + " or "
                     + Settings.SASL_USERS_DIR);
         }
     }

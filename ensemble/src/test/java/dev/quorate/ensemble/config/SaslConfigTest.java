@@ -48,11 +48,6 @@ class SaslConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Server { MODULE required user_a "hunter2"; };                   | check line 1
-            Server { MODULE required user_a="hunter2" };                    | check line 1
-            Server { MODULE required user_a="${hunter2}"; };                | an unknown system property
-            Server { MODULE user_a="hunter2"; };                            | a module without
-            Server { MODULE required; }; Server { MODULE required; };       | a repeated section
             Server { com.example.Ldap required; };                          | com.example.Ldap is not supported: use
             Server { com.sun.security.auth.module.Krb5LoginModule required; }; | the options keyTab and principal
             Server { com.sun.security.auth.module.Krb5LoginModule required keyTab="missing" principal="*"; }; \
@@ -62,6 +57,46 @@ class SaslConfigTest {
         assertThatThrownBy(() -> load(text.replace("MODULE", MODULE), ""))
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    /** Each text follows a comment of three lines, which the JDK does not count. A ~ is a line break. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            S { M required~a="hunter2"~~};                 | line 5: expected a semicolon after the last option
+            S { M required~a="hunter2"                     | line 5: expected a semicolon after the last option
+            S { M required a="hunter2";~}~~T { M required; }; | line 5: expected a semicolon after }
+            S { M required a="hunter2";~~T { M required; };   | line 4: expected }; at the end of the section
+            S { M required a="hunter2";~~                  | line 4: expected }; at the end of the section
+            S { M required~a "hunter2"; };                 | line 5: expected = after an option's name
+            S { M required a=b~M required; };              | line 4: expected a semicolon after the last option
+            S { M required a=b;~c="hunter2"; };            | line 4: expected no semicolon between options
+            S { M required~a=~; };                         | line 5: expected a value in double quotes
+            S { M required~a=/hunter2~b=c; };              | line 5: expected a value in double quotes
+            S { M required~a=x/hunter2;~};                 | line 5: expected double quotes around the value
+            S { M required~a="hunter2;~};                  | line 5: expected a closing double quote
+            S { M required a="x\\~y"~b=1; };               | line 6: expected a value in double quotes
+            S { M required~~# hunter2~a=b; };              | line 6: expected // or /* to start a comment
+            `#~S { M required; };`                         | line 4: expected // or /* to start a comment
+            S { M required~/* a="hunter2";~};              | line 5: expected */ to end the comment
+            S { M~a="hunter2"; };                          | line 4: expected required, requisite
+            S { M~hunter2 a=b; };                          | line 5: expected required, requisite
+            S~M required a="hunter2"; };                   | line 4: expected { after the section's name
+            S { M required; };~};                          | line 5: expected a section's name
+            S { M required;~; };                           | line 5: expected a module's class name
+            S { M required; };~S { M required; };          | line 5: expected a section's name that is not used yet
+            S { M required~a="${hunter2}"; };              | line 5: expected a system property that is set
+            """)
+    void syntaxErrorNamesItsLineAndWhatWasExpected(String text, String message) {
+        assertThatThrownBy(() -> load("/*\n * \"Users\"\n */\n" + text.replace('~', '\n'), ""))
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain.PlainLoginModule", "scram.ScramLoginModule"})
+    void kafkasModulesCarryUsers(String module) throws Exception {
+        var config = load("Server { org.apache.kafka.common.security." + module + " required user_a=b; };", "");
+        assertThat(Objects.requireNonNull(sasl(config).passwords()).find("a")).isEqualTo("b");
     }
 
     @ParameterizedTest
