@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Is sourced by the commands of the drop-in image that start a JVM.
 set -euo pipefail
+# shellcheck source=bin/lib/locale
+. /opt/quorate/bin/locale.sh
+ensure_usable_locale
 
 java=/opt/java/bin/java
 server=(-Dquorate.dropIn=true @/opt/quorate/server.options)

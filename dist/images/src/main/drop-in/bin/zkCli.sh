@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs ZooKeeper's own shell.
+# Runs ZooKeeper's own shell. With --kafka first, it has the arguments and the output of Kafka's zookeeper-shell.
 # shellcheck source=dist/images/src/main/drop-in/bin/common.sh
 . /opt/quorate/bin/common.sh
 
@@ -28,4 +28,4 @@ done
 # In its default FIPS mode, the client does not log in with DIGEST-MD5.
 exec env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "$java" @/opt/quorate/tools.options -XX:TieredStopAtLevel=1 \
   -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN \
-  -Dzookeeper.fips-mode=false "${flags[@]}" org.apache.zookeeper.ZooKeeperMain "$@"
+  -Dzookeeper.fips-mode=false "${flags[@]}" dev.quorate.cli.connect.DropInShell "$@"

@@ -230,11 +230,15 @@ public final class Session implements AutoCloseable {
         };
     }
 
+    /** ZooKeeper's client checks the host name itself. Netty 4.2 adds a check that ignores the client's setting. */
+    static void disableNettysHostCheck() {
+        System.setProperty("io.netty.handler.ssl.defaultEndpointVerificationAlgorithm", "NONE");
+    }
+
     /** ZooKeeper's client reads key stores only from files, again at each reconnect. */
     private static void configureTls(ZKClientConfig config, Tls tls, boolean sasl, List<Path> temporaryFiles)
             throws IOException, GeneralSecurityException {
-        // ZooKeeper's client checks the host name itself. Netty 4.2 adds a check that ignores the setting below.
-        System.setProperty("io.netty.handler.ssl.defaultEndpointVerificationAlgorithm", "NONE");
+        disableNettysHostCheck();
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
         try (var keys = new ClientX509Util()) {

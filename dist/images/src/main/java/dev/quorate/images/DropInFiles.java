@@ -65,7 +65,7 @@ record DropInFiles(Path root) {
                     "usr/bin/zookeeper-server-start",
                     "usr/bin/zookeeper-server-start.sh",
                     "usr/bin/start-zk.sh"),
-            "zkCli.sh -server",
+            "zkCli.sh --kafka",
             List.of("usr/bin/zookeeper-shell"),
             "nc",
             List.of("usr/bin/nc"),
@@ -82,8 +82,10 @@ record DropInFiles(Path root) {
     private static final List<String> NEEDLESS_STEPS = List.of(
             "etc/confluent/docker/configure", "etc/confluent/docker/ensure", "opt/bitnami/scripts/zookeeper/setup.sh");
 
-    /** @param sources the folder with {@code bin} and {@code etc} */
-    void addCommands(Path sources) throws IOException {
+    /** @param project the source directory */
+    void addCommands(Path project) throws IOException {
+        var sources = project.resolve("dist/images/src/main/drop-in");
+        Files.copy(project.resolve("bin/lib/locale"), newFile(BIN + "locale.sh"));
         for (var folder : OPEN_FOLDERS) {
             Files.createDirectories(root.resolve(folder));
         }
@@ -99,8 +101,9 @@ record DropInFiles(Path root) {
             }
         }
         for (var folder : scriptFolders()) {
-            alias(folder + "/bin/zkServer.sh", "zkServer.sh");
-            alias(folder + "/bin/zkCli.sh", "zkCli.sh");
+            for (var script : List.of("zkServer.sh", "zkCli.sh", "zkCleanup.sh")) {
+                alias(folder + "/bin/" + script, script);
+            }
         }
         for (var path : NEEDLESS_STEPS) {
             writeExecutable(path, "#!/bin/sh\n");

@@ -122,7 +122,7 @@ public final class Main {
     private DropInFiles stageDropIn(Staged server, Path work) throws IOException {
         Staged.delete(work);
         var files = new DropInFiles(work.resolve("root"));
-        files.addCommands(path("root").resolve("dist/images/src/main/drop-in"));
+        files.addCommands(path("root"));
         var shellJars = Staged.sorted(path("root").resolve("dist/images/target/shell"));
         files.addJars(server, jars(Product.TOOLS), built(Product.TOOLS, "bom.json"), shellJars);
         addLicenses(files.root(), licenses(Product.TOOLS));

@@ -18,6 +18,9 @@ class DropInTest {
     private static final String BOUND = "binding to port 0.0.0.0/0.0.0.0:";
     private static final String USER_OF_MEMBER = "stat --format=%u:%g /proc/1";
 
+    /** Sets a variable to text that is not ASCII, whatever the locale of this test. */
+    private static final String WORD = "word=$(printf 'gr\\303\\274n'); ";
+
     /** Does what the Pod commands of charts do. The last line is appended. */
     private static final String POD_COMMAND = """
             echo $((${HOSTNAME##*-} + 1)) >>"$ZOO_DATA_DIR/myid"
@@ -151,6 +154,81 @@ class DropInTest {
         containers.awaitLog("zk", BOUND);
         assertThat(containers.shell("zk", "cub zk-ready localhost 200 && zkCli.sh ls /"))
                 .contains("[zookeeper]");
+    }
+
+    /** The expected texts are those of Kafka 3.9.1's shell. */
+    @Test
+    void kafkasShellHasItsOutputAndLogsInWithItsModule() throws Exception {
+        var script = """
+                module=org.apache.kafka.common.security.plain.PlainLoginModule
+                echo "Server { $module required user_a=b; }; Client { $module required username=a password=b; };" >/jaas.conf
+                exec start-zk.sh""";
+        containers.start(
+                "zk", List.of("--env=KAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf"), "sh", "-c", script);
+        containers.awaitLog("zk", BOUND);
+        containers.shell("zk", "cub zk-ready localhost 200 && zkCli.sh create /own secret sasl:a:r");
+        assertThat(containers.shell("zk", "zkCli.sh get /own")).contains("secret");
+        assertThat(containers.shell("zk", "zookeeper-shell localhost get /own")).contains("secret");
+
+        assertThat(containers
+                        .shell("zk", "echo 'ls /' | KAFKA_OPTS= zookeeper-shell localhost:2181")
+                        .lines())
+                .containsExactlyInAnyOrder(
+                        "Connecting to localhost:2181",
+                        "Welcome to ZooKeeper!",
+                        "JLine support is disabled",
+                        "",
+                        "WATCHER::",
+                        "",
+                        "WatchedEvent state:SyncConnected type:None path:null",
+                        "[own, zookeeper]");
+        assertThat(containers.shell("zk", "zookeeper-shell; echo $?"))
+                .startsWith("USAGE: ")
+                .endsWith("\n1");
+    }
+
+    @Test
+    void kafkasShellReadsItsTlsFile() throws Exception {
+        var script = """
+                keytool -genkeypair -keyalg EC -dname CN=zk -keystore /tmp/zk.p12 -storepass secret && chmod 644 /tmp/zk.p12
+                keytool -exportcert -rfc -keystore /tmp/zk.p12 -storepass secret -file /tmp/ca.pem
+                printf 'zookeeper.%s\\n' ssl.client.enable=true clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty \\
+                  ssl.truststore.location=/tmp/ca.pem \\
+                  ssl.keystore.location=/tmp/zk.p12 ssl.keystore.password=secret >/tls.properties
+                printf '%s\\n' dataDir=/data secureClientPort=2182 ssl.keyStore.location=/tmp/zk.p12 ssl.keyStore.password=secret \\
+                  ssl.trustStore.location=/tmp/ca.pem >/conf/zoo.cfg
+                exec start-zk.sh""";
+        containers.start("zk", List.of(), "sh", "-ec", script);
+        containers.awaitLog("zk", "Started AdminServer");
+        containers.shell("zk", "timeout 200 sh -c 'until quorate-health; do sleep 1; done'");
+        var list = "zookeeper-shell %s:2182 -zk-tls-config-file /tls.properties ls /";
+
+        assertThat(containers.shell("zk", list.formatted("zk"))).contains("[zookeeper]");
+        containers.shell("zk", "! " + list.formatted("localhost"));
+        containers.shell("zk", "echo zookeeper.ssl.endpoint.identification.algorithm= >>/tls.properties");
+        assertThat(containers.shell("zk", list.formatted("localhost"))).contains("[zookeeper]");
+    }
+
+    @Test
+    void scriptsDecodeUtf8IfTheLocaleIsMissing() throws Exception {
+        containers.start(
+                "zk",
+                List.of("--env=LANG=xx_XX.UTF-8"),
+                "sh",
+                "-c",
+                WORD + "ZOO_DATA_DIR=/data/$word exec start-zk.sh");
+        containers.awaitLog("zk", BOUND);
+        containers.shell("zk", WORD + """
+                cub zk-ready localhost 200 && test -d /data/$word && zkCli.sh create /$word $word &&
+                test "$(quorate get /$word)" = $word &&
+                java -XshowSettings:properties -version 2>&1 | grep 'sun.jnu.encoding = UTF-8'""");
+    }
+
+    @Test
+    void cleanupScriptSucceeds() throws Exception {
+        containers.start("zk", List.of(), "sleep", "infinity");
+        assertThat(containers.shell("zk", "zkCleanup.sh -n 5 && /opt/bitnami/zookeeper/bin/zkCleanup.sh /data -n 5"))
+                .contains("purges");
     }
 
     @Test
