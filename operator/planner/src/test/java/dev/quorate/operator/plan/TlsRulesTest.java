@@ -25,6 +25,8 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -284,6 +286,55 @@ class TlsRulesTest {
         assertThat(TlsProgress.caSwitch(cluster.observe())).contains(new CaSwitch(overlapStart(cluster), true));
         after(cluster, Duration.ofHours(1));
         assertThat(TlsProgress.caSwitch(cluster.observe())).isEmpty();
+    }
+
+    /** ZooKeeper's Java client up to 3.9.5 trusts only the last certificate of each subject. */
+    @Test
+    void caInUseIsPublishedAfterAnotherOfTheSameName() throws Exception {
+        var cluster = running(3, TlsSpec.defaults());
+        Credential old = request(new TestCa("ca")).issue();
+        Credential next = request(new TestCa("ca")).issue();
+        X509Certificate oldCa = old.issuer().certificate();
+        X509Certificate newCa = next.issuer().certificate();
+        cluster.tls.put(secret("own", old));
+        change(cluster, OWN);
+        change(cluster, "{secretName: own, caOverlapSeconds: 3600}");
+
+        cluster.tls.put(secret("own", next));
+        assertThat(problem(after(cluster, Duration.ZERO)).reason()).isEqualTo(Reason.CaOverlap);
+        assertThat(publishedCas(cluster)).containsExactly(newCa, oldCa);
+
+        cluster.nowMs += Duration.ofHours(1).toMillis();
+        for (int steps = 0; publishedCas(cluster).getLast().equals(oldCa); steps++) {
+            assertThat(steps).as("the switch, and at once the new order").isLessThan(2);
+            var observed = cluster.observe();
+            assertThat(TlsProgress.caSwitch(observed)).isPresent();
+            new ModelActuator(cluster).perform(Planner.plan(observed).step(), observed);
+        }
+        assertThat(cluster.tls.mounted().issuer()).isEqualTo(newCa);
+        assertThat(publishedCas(cluster)).containsExactly(oldCa, newCa);
+
+        after(cluster, Duration.ofHours(1));
+        assertThat(publishedCas(cluster)).containsExactly(newCa);
+    }
+
+    @Test
+    void bundleOfTheSourceIsReorderedOnlyIfANameRepeats() throws Exception {
+        var cluster = running(3, TlsSpec.defaults());
+        var ca = new TestCa("ca");
+        Credential own = request(ca).issue();
+        var other = new TestCa("other");
+        cluster.tls.put(secret("own", own.certificatePem(), own.keyPem(), ca.pem() + other.pem()));
+        change(cluster, OWN);
+        assertThat(publishedCas(cluster)).containsExactly(ca.certificate(), other.certificate());
+
+        cluster.tls.put(secret("own", own.certificatePem(), own.keyPem(), ca.pem() + new TestCa("CA").pem()));
+        after(cluster, Duration.ZERO);
+        assertThat(publishedCas(cluster)).hasSize(2).endsWith(ca.certificate());
+    }
+
+    private static List<X509Certificate> publishedCas(ClusterModel cluster) throws GeneralSecurityException {
+        return CertificateBundle.certificates(Objects.requireNonNull(cluster.tls.secret(NAMES.binding())), "ca.crt");
     }
 
     private static Instant overlapStart(ClusterModel cluster) {

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the writes that copy the certificate from its {@link CertificateSource source Secret} to the Secret that
@@ -189,7 +191,7 @@ public final class CertificateUpdate {
         boolean needed = ObservedTls.publishesCa(observed);
         String authorities = ObservedTls.mounted(observed)
                 .filter(secret -> needed)
-                .map(secret -> secret.getData().get(TlsObjects.CA))
+                .map(CertificateUpdate::authoritiesForClients)
                 .orElse(null);
         if (binding == null || (needed && authorities == null)) {
             return Optional.empty();
@@ -203,6 +205,25 @@ public final class CertificateUpdate {
                 : write(
                         new SecretBuilder(binding).withImmutable(null).withData(data),
                         "telling clients how to use TLS");
+    }
+
+    /**
+     * ZooKeeper's Java client up to 3.9.5 trusts only the last certificate of each subject, so the CA in use must follow
+     * all others of its name. Any other bundle stays as it is, because a changed Secret can restart applications.
+     */
+    private static @Nullable String authoritiesForClients(Secret mounted) {
+        CertificateBundle bundle = CertificateBundle.of(mounted).orElse(null);
+        if (bundle != null) {
+            X509Certificate inUse = bundle.issuer();
+            var ordered = new ArrayList<>(bundle.authorities());
+            if (ordered.subList(ordered.lastIndexOf(inUse) + 1, ordered.size()).stream()
+                    .anyMatch(later -> later.getSubjectX500Principal().equals(inUse.getSubjectX500Principal()))) {
+                ordered.remove(inUse);
+                ordered.add(inUse);
+                return CertificateBundle.secretData(ordered);
+            }
+        }
+        return mounted.getData().get(TlsObjects.CA);
     }
 
     private static SecretBuilder presenting(ObservedState observed, SecretBuilder secret, CertificateBundle source) {

@@ -187,16 +187,19 @@ public final class TlsProgress {
         }
         CertificateBundle current = current(observed).orElse(null);
         // The usual case of one CA needs no check of the source's key.
-        if (current == null || current.authorities().size() == 1 || !isNewCaPublished(observed, current)) {
+        if (current == null || current.authorities().size() == 1) {
             return Optional.empty();
         }
         CertificateBundle source = CertificateSource.usable(observed).orElse(current);
         Secret mounted = ObservedTls.mounted(observed).orElseThrow();
         if (!source.issuer().equals(current.issuer())) {
-            return Optional.of(new CaSwitch(CertificateUpdate.switchTime(observed, mounted, current), false));
+            return isNewCaPublished(observed, current)
+                    ? Optional.of(new CaSwitch(CertificateUpdate.switchTime(observed, mounted, current), false))
+                    : Optional.empty();
         }
         return CertificateUpdate.overlapStart(mounted)
-                .filter(start -> !source.authorities().containsAll(current.authorities()))
+                .filter(start -> current.authorities().containsAll(source.authorities())
+                        && !source.authorities().containsAll(current.authorities()))
                 .map(start -> new CaSwitch(start, true));
     }
 
