@@ -33,6 +33,15 @@ test('the jobs that were done come back only on request', async ({ page, writabl
   await expect(page.getByText('Restored 6 znodes')).toBeVisible();
 });
 
+test('the steps of a counter are announced, and bury no rows', async ({ page, writable }) => {
+  await open(page, writable, '/history/accidents/numbered');
+  await expect(page.getByText('12,003 changes')).toBeVisible();
+  await preview(page, /and 1 znode below it/);
+  await expect(page.getByRole('dialog')).toContainText('a child 6,000 times below /accidents/numbered/ids');
+  await press(page, 'Restore 2 znodes');
+  await expect(page.getByText('12,005 changes')).toBeVisible();
+});
+
 test('the undo of an ACL shows both ACLs, and leaves a newer one alone', async ({ page, writable }) => {
   await open(page, writable, '/tree');
   await createZnode(page, '/undone-acl');

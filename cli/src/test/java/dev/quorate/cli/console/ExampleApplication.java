@@ -124,13 +124,26 @@ final class ExampleApplication implements AutoCloseable {
         client.create("/markup/" + MARKUP + "/_c_1-lock-", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
     }
 
-    /** Deletes a subtree recursively, and then a queue from which the same session has taken three jobs. */
+    /** Deletes a subtree, a parent that has had 6,000 children, and a queue that its consumer has used. */
     void writeAccidents() throws KeeperException, InterruptedException {
         ZooKeeper client = connect("worker");
         for (String path : List.of("db/k1", "db/k2", "web/k1", "web/k2")) {
             createZnode(client, "/accidents/tree/" + path, path.getBytes(UTF_8));
         }
         ZKUtil.deleteRecursive(client, "/accidents/tree");
+
+        createZnode(client, "/accidents/numbered/ids", new byte[0]);
+        for (int i = 0; i < 120; i++) {
+            var steps = new ArrayList<Op>();
+            for (int step = 0; step < 50; step++) {
+                steps.add(Op.create("/accidents/numbered/ids/id", null, OPEN_ACL_UNSAFE, PERSISTENT));
+                steps.add(Op.delete("/accidents/numbered/ids/id", -1));
+            }
+            client.multi(steps);
+        }
+        ZooKeeper cleaner = connect("cleaner");
+        cleaner.sync("/");
+        ZKUtil.deleteRecursive(cleaner, "/accidents/numbered");
 
         ZooKeeper consumer = connect("consumer");
         createZnode(client, "/accidents/queue", new byte[0]);
