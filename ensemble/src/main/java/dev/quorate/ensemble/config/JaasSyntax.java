@@ -62,7 +62,7 @@ final class JaasSyntax {
             throw expected("}; at the end of the section", before);
         }
         if (is("=")) {
-            throw expected("no semicolon between options, and a module's class name before them", before);
+            throw expected("a module's class name, or no semicolon between options", before);
         }
         if (!isFlag()) {
             String flags = "required, requisite, sufficient or optional after the module's class name";
@@ -152,8 +152,15 @@ final class JaasSyntax {
                 token.start(1));
     }
 
+    /** The defect may be anywhere from the offset to the present token, so the message names both lines. */
     private IOException expected(String what, int offset) {
-        long line = 1 + text.chars().limit(offset).filter(c -> c == '\n').count();
-        return new IOException("it is malformed in line " + line + ": expected " + what);
+        long first = line(offset);
+        long last = is("") ? first : line(token.start(1));
+        String where = first == last ? "in line " + first : "between line " + first + " and line " + last;
+        return new IOException("it is malformed " + where + ": expected " + what);
+    }
+
+    private long line(int offset) {
+        return 1 + text.chars().limit(offset).filter(c -> c == '\n').count();
     }
 }

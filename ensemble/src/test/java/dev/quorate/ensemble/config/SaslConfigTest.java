@@ -62,15 +62,15 @@ class SaslConfigTest {
     /** Each text follows a comment of three lines, which the JDK does not count. A ~ is a line break. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            S { M required~a="hunter2"~~};                 | line 5: expected a semicolon after the last option
+            S { M required~a="hunter2"~~};                 | line 5 and line 7: expected a semicolon after the last option
             S { M required~a="hunter2"                     | line 5: expected a semicolon after the last option
-            S { M required a="hunter2";~}~~T { M required; }; | line 5: expected a semicolon after }
-            S { M required a="hunter2";~~T { M required; };   | line 4: expected }; at the end of the section
+            S { M required a="hunter2";~}~~T { M required; }; | line 5 and line 7: expected a semicolon after }
+            S { M required a="hunter2";~~T { M required; };   | line 4 and line 6: expected }; at the end of the section
             S { M required a="hunter2";~~                  | line 4: expected }; at the end of the section
             S { M required~a "hunter2"; };                 | line 5: expected = after an option's name
-            S { M required a=b~M required; };              | line 4: expected a semicolon after the last option
-            S { M required a=b;~c="hunter2"; };            | line 4: expected no semicolon between options
-            S { M required~a=~; };                         | line 5: expected a value in double quotes
+            S { M required a=b~M required; };              | line 4 and line 5: expected a semicolon after the last option
+            S { M required a=b;~c="hunter2"; };            | line 4 and line 5: expected a module's class name, or no semicolon
+            S { M required~a=~; };                         | line 5 and line 6: expected a value in double quotes
             S { M required~a=/hunter2~b=c; };              | line 5: expected a value in double quotes
             S { M required~a=x/hunter2;~};                 | line 5: expected double quotes around the value
             S { M required~a="hunter2;~};                  | line 5: expected a closing double quote
@@ -78,9 +78,9 @@ class SaslConfigTest {
             S { M required~~# hunter2~a=b; };              | line 6: expected // or /* to start a comment
             `#~S { M required; };`                         | line 4: expected // or /* to start a comment
             S { M required~/* a="hunter2";~};              | line 5: expected */ to end the comment
-            S { M~a="hunter2"; };                          | line 4: expected required, requisite
+            S { M~a="hunter2"; };                          | line 4 and line 5: expected required, requisite
             S { M~hunter2 a=b; };                          | line 5: expected required, requisite
-            S~M required a="hunter2"; };                   | line 4: expected { after the section's name
+            S~M required a="hunter2"; };                   | line 4 and line 5: expected { after the section's name
             S { M required; };~};                          | line 5: expected a section's name
             S { M required;~; };                           | line 5: expected a module's class name
             S { M required; };~S { M required; };          | line 5: expected a section's name that is not used yet
