@@ -1,5 +1,5 @@
-# Limits access to the members of Ensemble zk, on a cluster that enforces NetworkPolicies. Apply it in the same namespace,
-# before the Ensemble, which then gets no default policy.
+# Limits access to the members of Ensemble zk, on a cluster that enforces NetworkPolicies. Apply it in the same namespace.
+# With the annotation quorate.dev/client-namespaces: "*", the operator adds no policy of its own.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -12,6 +12,7 @@ import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.NetworkPolicies;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -84,7 +85,8 @@ class DefaultsTest {
                         "app.kubernetes.io/instance":"zk","app.kubernetes.io/name":"quorate"}}}],\
                         "ports":[{"port":2888,"protocol":"TCP"}]},\
                         {"from":[{"podSelector":{}}],"ports":[{"port":2181,"protocol":"TCP"}]},\
-                        {"ports":[{"port":8080,"protocol":"TCP"}]},\
+                        {"ports":[{"port":8080,"protocol":"TCP"},{"port":4143,"protocol":"TCP"},\
+                        {"port":15008,"protocol":"TCP"}]},\
                         {"ports":[{"endPort":2180,"port":1,"protocol":"TCP"},{"endPort":2887,"port":2182,"protocol":"TCP"},\
                         {"endPort":65535,"port":2889,"protocol":"TCP"},{"protocol":"UDP"}]}]""");
 
@@ -153,10 +155,12 @@ class DefaultsTest {
     }
 
     @Test
-    void anotherPolicyAtTheCreationLeavesOnlyTls() {
+    void defaultPolicyBesideAnEarlierOneGoesWithIt() {
         client.resource(OWN_POLICY).create();
         start();
-        assertThat(policies()).containsExactly("own");
+        assertThat(policies()).containsExactly("own", POLICY);
+        assertThat(NetworkPolicies.isOpen(policy(POLICY))).isFalse();
+        assertThat(clients()).contains("clients in no namespace", "NetworkPolicy own also selects");
         client.resource(OWN_POLICY).delete();
         recreate(3, () -> {});
         assertThat(policies()).isEmpty();

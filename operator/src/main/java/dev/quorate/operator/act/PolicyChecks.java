@@ -15,25 +15,24 @@ import java.util.function.Supplier;
 
 /** Asks the API server whether the default NetworkPolicy can be added or removed. It changes nothing. */
 public record PolicyChecks(KubernetesClient client) {
-    /** Returns the defaults that a new ensemble can have here. */
-    public Defaults chooseDefaults(ObservedState observed) {
+    /** Returns the state of a new ensemble with the defaults that it can have here. */
+    public ObservedState chooseDefaults(ObservedState observed) {
         return otherPolicies(observed)
-                .flatMap(others -> others.isEmpty()
-                        ? unlessRefused(() -> tryPolicy(observed))
-                        : Optional.of(Defaults.OTHER_POLICY))
-                .orElse(Defaults.POLICY_REFUSED);
+                .filter(others -> mayApply(observed))
+                .map(others -> observed.with(others.isEmpty() ? Defaults.ALL : Defaults.OTHER_POLICY))
+                .orElseGet(() -> observed.with(Defaults.POLICY_REFUSED));
     }
 
     /** A dry run meets the Role, quotas and admission policies. */
-    private Defaults tryPolicy(ObservedState observed) {
-        client.resource(DefaultPolicy.policy(observed))
-                .patch(new PatchContext.Builder()
-                        .withPatchType(PatchType.SERVER_SIDE_APPLY)
-                        .withFieldManager(Actuator.FIELD_MANAGER)
-                        .withForce(true)
-                        .withDryRun(List.of("All"))
-                        .build());
-        return Defaults.ALL;
+    public boolean mayApply(ObservedState observed) {
+        return unlessRefused(() -> client.resource(DefaultPolicy.policy(observed))
+                        .patch(new PatchContext.Builder()
+                                .withPatchType(PatchType.SERVER_SIDE_APPLY)
+                                .withFieldManager(Actuator.FIELD_MANAGER)
+                                .withForce(true)
+                                .withDryRun(List.of("All"))
+                                .build()))
+                .isPresent();
     }
 
     /** Returns the other policies that select the members, or empty if the operator may not list them. */

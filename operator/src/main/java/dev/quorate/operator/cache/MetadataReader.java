@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Reads the metadata of the objects that a cache should hold. No read names a resource version, so each is consistent. */
 record MetadataReader(KubernetesClient client) {
@@ -32,42 +33,50 @@ record MetadataReader(KubernetesClient client) {
 
     /** Returns the resource version that the cache should have for each key. */
     Map<String, String> expectedVersions(WatchedCache cache) throws IOException, InterruptedException {
-        return versions(cache.kind(), cache.namespace(), cache.labelSelector());
+        return read(
+                cache.kind(), cache.namespace(), cache.labelSelector(), "limit=" + PAGE_SIZE, MetadataReader::version);
     }
 
     String expectedVersion(WatchedCache cache, String key) throws IOException, InterruptedException {
         int slash = key.indexOf('/');
-        return versions(
+        return read(
                         cache.kind(),
                         key.substring(0, slash),
                         cache.labelSelector(),
-                        "limit=1&fieldSelector=" + encode("metadata.name=" + key.substring(slash + 1)))
+                        "limit=1&fieldSelector=" + encode("metadata.name=" + key.substring(slash + 1)),
+                        MetadataReader::version)
                 .getOrDefault(key, WatchedCache.ABSENT);
     }
 
-    /** Returns the resource versions by {@code namespace/name}. An empty namespace or selector selects all. */
-    Map<String, String> versions(Class<? extends HasMetadata> kind, String namespace, String labelSelector)
-            throws IOException, InterruptedException {
-        return versions(kind, namespace, labelSelector, "limit=" + PAGE_SIZE);
+    private static String version(JsonNode metadata) {
+        return metadata.path("resourceVersion").asText();
     }
 
-    private Map<String, String> versions(
-            Class<? extends HasMetadata> kind, String namespace, String labelSelector, String query)
+    /** Returns a part of each object's metadata, by {@code namespace/name}. An empty namespace selects all. */
+    <T> Map<String, T> read(Class<? extends HasMetadata> kind, String namespace, Function<JsonNode, T> part)
             throws IOException, InterruptedException {
-        var versions = new HashMap<String, String>();
+        return read(kind, namespace, "", "limit=" + PAGE_SIZE, part);
+    }
+
+    private <T> Map<String, T> read(
+            Class<? extends HasMetadata> kind,
+            String namespace,
+            String labelSelector,
+            String query,
+            Function<JsonNode, T> part)
+            throws IOException, InterruptedException {
+        var parts = new HashMap<String, T>();
         String firstPage = path(kind, namespace) + "?" + query
                 + (labelSelector.isEmpty() ? "" : "&labelSelector=" + encode(labelSelector));
         String next = "";
         do {
             JsonNode page = list(next.isEmpty() ? firstPage : firstPage + "&continue=" + encode(next));
             for (JsonNode item : page.path("items")) {
-                versions.put(
-                        WatchedCache.key(item.path("metadata")),
-                        item.at("/metadata/resourceVersion").asText());
+                parts.put(WatchedCache.key(item.path("metadata")), part.apply(item.path("metadata")));
             }
             next = page.at("/metadata/continue").asText();
         } while (!next.isEmpty());
-        return versions;
+        return parts;
     }
 
     private static String path(Class<? extends HasMetadata> kind, String namespace) {

@@ -2,7 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.AdminClients;
-import dev.quorate.operator.cache.PolicyVersions;
+import dev.quorate.operator.cache.PolicyCache;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class EnsembleStates {
     private final KubernetesClient client;
     private final AdminClients admin;
-    private final PolicyVersions policies;
+    private final PolicyCache policies;
     private final LongSupplier clockMs;
     private final Map<String, EnsembleState> byUid = new ConcurrentHashMap<>();
     /** The Ensemble that was last reconciled under each name. Other reconcilers may see an older or a newer one. */
@@ -30,7 +30,7 @@ public final class EnsembleStates {
     private volatile boolean backupsAvailable = true;
 
     EnsembleStates(KubernetesClient client, AdminClients admin, boolean allNamespaces, LongSupplier clockMs) {
-        this.policies = new PolicyVersions(client, allNamespaces, clockMs);
+        this.policies = new PolicyCache(client, allNamespaces, clockMs);
         this.client = client;
         this.admin = admin;
         this.clockMs = clockMs;

@@ -2,10 +2,11 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.PolicyChecks;
-import dev.quorate.operator.cache.PolicyVersions;
+import dev.quorate.operator.cache.PolicyCache;
 import dev.quorate.operator.desired.config.MemberAuth;
 import dev.quorate.operator.desired.meta.Defaults;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.NetworkPolicies;
 import dev.quorate.operator.execute.ClusterApi;
 import dev.quorate.operator.plan.objects.CredentialRotation;
 import dev.quorate.operator.plan.objects.DefaultPolicy;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * list Secrets. It also adds the Namespace, which it reads once, and the ResourceQuotas during a restore.
  *
  * <p>Only the operator writes the objects of the {@link Defaults}. While all Pods are Ready and it takes no step, it reads
- * them again only every five minutes, or when {@link PolicyVersions} shows that the policy has changed. Running members do
+ * them again only every five minutes, or when {@link PolicyCache} shows that the policy has changed. Running members do
  * not need the Secrets, but are exposed without the policy.
  */
 final class OptionalObjectReader {
@@ -50,7 +51,7 @@ final class OptionalObjectReader {
     private static final long BUSY_KEEP_MS = 2_000;
 
     private final KubernetesClient client;
-    private final PolicyVersions policies;
+    private final PolicyCache policies;
     private final LongSupplier clockMs;
 
     /** The generation of the spec for which {@link #absent} and {@link #kept} hold. */
@@ -67,7 +68,7 @@ final class OptionalObjectReader {
     /** It cannot change while the Ensemble exists. */
     private @Nullable Namespace namespace;
 
-    OptionalObjectReader(KubernetesClient client, PolicyVersions policies, LongSupplier clockMs) {
+    OptionalObjectReader(KubernetesClient client, PolicyCache policies, LongSupplier clockMs) {
         this.policies = policies;
         this.client = client;
         this.clockMs = clockMs;
@@ -149,7 +150,8 @@ final class OptionalObjectReader {
         ResourceNames names = observed.names();
         boolean hasPolicy = observed.spec().networkPolicy() != null;
         boolean hasIssuer = ObservedTls.spec(observed).issuerRef() != null;
-        boolean hasDefault = DefaultPolicy.isWanted(observed);
+        List<NetworkPolicy> others = cachedOthers(observed);
+        boolean hasDefault = DefaultPolicy.isWanted(adding(observed, others));
         var found = new ArrayList<HasMetadata>();
         find(observed, NetworkPolicy.class, names.networkPolicy(), hasPolicy, false)
                 .ifPresent(found::add);
@@ -159,11 +161,48 @@ final class OptionalObjectReader {
                 .ifPresent(found::add);
         ObservedState all = adding(observed, found);
         if (DefaultPolicy.isUndecided(all) && !Boolean.TRUE.equals(all.spec().hibernated())) {
-            return all.with(new PolicyChecks(client).chooseDefaults(all));
+            return new PolicyChecks(client).chooseDefaults(all);
         }
-        return DefaultPolicy.isLeaving(all)
-                ? adding(all, new PolicyChecks(client).otherPolicies(all).orElse(List.of()))
-                : all;
+        return adding(all, confirm(all, others));
+    }
+
+    /** Returns the other policies that select the members, if they can change the default policy or explain an outage. */
+    private List<NetworkPolicy> cachedOthers(ObservedState observed) {
+        boolean matter =
+                mayHaveDefault(observed) || !observed.pods().keySet().stream().allMatch(observed::isInSync);
+        return matter
+                ? DefaultPolicy.others(
+                        observed, policies.ofUsers(observed.names().namespace()))
+                : List.of();
+    }
+
+    private static boolean mayHaveDefault(ObservedState observed) {
+        return DefaultPolicy.isWanted(observed)
+                || (observed.ensemble().defaults() == Defaults.OTHER_POLICY
+                        && DefaultPolicy.yieldsTo(observed).isEmpty());
+    }
+
+    /** The cache lags, so the default policy is created, opened or deleted only after a list that uses none. */
+    private List<NetworkPolicy> confirm(ObservedState observed, List<NetworkPolicy> cached) {
+        var checks = new PolicyChecks(client);
+        ObservedState beside = adding(observed, cached);
+        Optional<NetworkPolicy> own = DefaultPolicy.live(observed);
+        boolean starts = observed.pods().isEmpty()
+                && !Boolean.TRUE.equals(observed.spec().hibernated());
+        boolean opens = DefaultPolicy.isWanted(beside)
+                ? own.filter(NetworkPolicies::isOpen).isEmpty()
+                : starts && mayHaveDefault(observed);
+        List<NetworkPolicy> others = DefaultPolicy.isLeaving(beside) || (cached.isEmpty() && opens)
+                ? checks.otherPolicies(observed).orElse(List.of())
+                : cached;
+        // Members that serve without the policy do not start to report a failed step because it is refused.
+        boolean unneeded = own.isEmpty()
+                && !others.isEmpty()
+                && !DefaultPolicy.isWanted(observed)
+                && mayHaveDefault(observed)
+                && !observed.freshReports().isEmpty()
+                && observed.pods().keySet().stream().allMatch(observed::isInSync);
+        return unneeded && !checks.mayApply(beside) ? List.of() : others;
     }
 
     private Optional<HasMetadata> find(

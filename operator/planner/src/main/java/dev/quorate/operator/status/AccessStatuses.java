@@ -31,11 +31,16 @@ final class AccessStatuses {
             return policy
                     + (DefaultPolicy.live(observed).isPresent() ? " admits" : " is not in place yet. It will admit")
                     + " clients in " + DefaultPolicy.describeAdmitted(observed)
-                    + ". Other clients time out. To add a namespace: " + annotate(observed);
+                    + DefaultPolicy.other(observed)
+                            .map(
+                                    other -> ". NetworkPolicy " + other
+                                            + " also selects the members, so your own policies must admit any other client, Prometheus and the callers of sidecars")
+                            .orElse(". Other clients time out")
+                    + ". To add a namespace: " + annotate(observed);
         }
         Optional<String> other = DefaultPolicy.other(observed).filter(name -> DefaultPolicy.isLeaving(observed));
         if (other.isPresent()) {
-            return policy + " stays as it is, because NetworkPolicy " + other.get()
+            return policy + " stays, because NetworkPolicy " + other.get()
                     + " also selects the members, and alone may close ports 2888 and 8080. Once your policies admit"
                     + " the members, the operator and the clients: " + names.kubectl() + "delete networkpolicy "
                     + names.defaultNetworkPolicy();

@@ -7,6 +7,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.networking.v1.IPBlock;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,13 @@ public final class NetworkPolicies {
     private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
     private static final int MAX_PORT = 65_535;
+
+    /** Linkerd's proxy and Istio's ambient mode carry all meshed traffic on these ports. */
+    private static final List<Integer> MESH_PORTS = List.of(4143, 15008);
+
+    /** In Istio's ambient mode, the kubelet's probes come from this address. */
+    private static final NetworkPolicyPeer AMBIENT_PROBES =
+            new NetworkPolicyPeer(new IPBlock("169.254.7.127/32", List.of()), null, null);
 
     private NetworkPolicies() {}
 
@@ -41,59 +51,108 @@ public final class NetworkPolicies {
             NetworkPolicySpec spec,
             @Nullable TenantsSpec tenants,
             String operatorNamespace) {
-        NetworkPolicyPeer members = pods(Labels.selector(names));
-        NetworkPolicyPeer backups = pods(Map.of(Labels.COMPONENT, "backup"));
-        NetworkPolicyPeer operator = new NetworkPolicyPeerBuilder(pods(Map.of(Labels.COMPONENT, "operator")))
-                .withNewNamespaceSelector()
-                .addToMatchLabels(NAMESPACE_NAME, operatorNamespace)
-                .endNamespaceSelector()
-                .build();
+        List<NetworkPolicyPeer> admin = concat(
+                List.of(operator(operatorNamespace), pods(Map.of(Labels.COMPONENT, "backup"))),
+                Objects.requireNonNullElse(spec.admin(), List.of()));
+        return closed(
+                names.networkPolicy(),
+                names,
+                owner,
+                concat(Objects.requireNonNullElse(spec.clients(), List.of()), tenants(tenants)),
+                admin);
+    }
+
+    /** Returns the default policy for members that no other policy selects. Scrapers and sidecars keep working. */
+    public static NetworkPolicy openDefault(ResourceNames names, Owner owner, List<NetworkPolicyPeer> clients) {
+        return ingress(
+                names.defaultNetworkPolicy(),
+                names,
+                owner,
+                rule(List.of(ServerConfig.PEER_PORT), List.of(members(names))),
+                rule(List.of(ServerConfig.CLIENT_PORT), clients),
+                // These ports have a rule of their own, because some network plugins support no range.
+                rule(concat(List.of(ServerConfig.ADMIN_PORT), MESH_PORTS), List.of()),
+                open(
+                        range(1, ServerConfig.CLIENT_PORT - 1),
+                        range(ServerConfig.CLIENT_PORT + 1, ServerConfig.PEER_PORT - 1),
+                        range(ServerConfig.PEER_PORT + 1, MAX_PORT),
+                        new NetworkPolicyPort(null, null, "UDP")));
+    }
+
+    /** Returns the default policy beside another one. Policies add up, so it opens no port to everyone. */
+    public static NetworkPolicy closedDefault(
+            ResourceNames names, Owner owner, List<NetworkPolicyPeer> clients, String operatorNamespace) {
+        NetworkPolicyPeer jobs = pods(Map.of(Labels.COMPONENT, "backup", Labels.BACKUP_OF, names.ensemble()));
+        return closed(names.defaultNetworkPolicy(), names, owner, clients, List.of(operator(operatorNamespace), jobs));
+    }
+
+    private static NetworkPolicy closed(
+            String name,
+            ResourceNames names,
+            Owner owner,
+            List<NetworkPolicyPeer> clients,
+            List<NetworkPolicyPeer> admin) {
+        // A rule without sources would allow all of them, so each names at least the members.
+        List<NetworkPolicyPeer> members = List.of(members(names));
+        return ingress(
+                name,
+                names,
+                owner,
+                rule(List.of(ServerConfig.PEER_PORT), members),
+                rule(List.of(ServerConfig.CLIENT_PORT), concat(members, clients)),
+                rule(List.of(ServerConfig.ADMIN_PORT), concat(concat(members, admin), List.of(AMBIENT_PROBES))),
+                rule(MESH_PORTS, concat(concat(members, clients), admin)));
+    }
+
+    private static NetworkPolicy ingress(
+            String name, ResourceNames names, Owner owner, NetworkPolicyIngressRule... rules) {
         return new NetworkPolicyBuilder()
-                .withMetadata(owner.metadata(names, names.networkPolicy()))
+                .withMetadata(owner.metadata(names, name))
                 .withNewSpec()
-                .withPodSelector(members.getPodSelector())
+                .withPodSelector(members(names).getPodSelector())
                 .withPolicyTypes("Ingress")
-                .withIngress(
-                        rule(ServerConfig.PEER_PORT, List.of(), members),
-                        rule(ServerConfig.CLIENT_PORT, clients(spec, tenants), members),
-                        rule(
-                                ServerConfig.ADMIN_PORT,
-                                Objects.requireNonNullElse(spec.admin(), List.of()),
-                                members,
-                                operator,
-                                backups))
+                .withIngress(rules)
                 .endSpec()
                 .build();
     }
 
-    /**
-     * Returns the policy that restricts only the client and peer ports, so that scrapers and sidecars keep working.
-     *
-     * @param namespaces those that it admits besides the ensemble's own and the tenants'
-     */
-    public static NetworkPolicy defaultPolicy(
-            ResourceNames names, Owner owner, List<String> namespaces, @Nullable TenantsSpec tenants) {
-        NetworkPolicyPeer members = pods(Labels.selector(names));
-        List<NetworkPolicyPeer> listed = namespaces.isEmpty() ? List.of() : List.of(namespaces(namespaces));
-        return new NetworkPolicyBuilder()
-                .withMetadata(owner.metadata(names, names.defaultNetworkPolicy()))
-                .withNewSpec()
-                .withPodSelector(members.getPodSelector())
-                .withPolicyTypes("Ingress")
-                .withIngress(
-                        rule(ServerConfig.PEER_PORT, List.of(), members),
-                        rule(
-                                ServerConfig.CLIENT_PORT,
-                                clients(new NetworkPolicySpec(listed, null), tenants),
-                                pods(Map.of())),
-                        // The admin port has a rule of its own, because some network plugins support no range.
-                        open(new NetworkPolicyPort(null, new IntOrString(ServerConfig.ADMIN_PORT), "TCP")),
-                        open(
-                                range(1, ServerConfig.CLIENT_PORT - 1),
-                                range(ServerConfig.CLIENT_PORT + 1, ServerConfig.PEER_PORT - 1),
-                                range(ServerConfig.PEER_PORT + 1, MAX_PORT),
-                                new NetworkPolicyPort(null, null, "UDP")))
-                .endSpec()
+    /** Returns the sources that a policy of the operator admits to the client port. */
+    public static List<NetworkPolicyPeer> clientsOf(NetworkPolicy policy) {
+        return policy.getSpec().getIngress().stream()
+                .filter(rule -> rule.getPorts().equals(List.of(port(ServerConfig.CLIENT_PORT))))
+                .flatMap(rule -> rule.getFrom().stream())
+                .toList();
+    }
+
+    /** Whether the policy opens a port to everyone. */
+    public static boolean isOpen(NetworkPolicy policy) {
+        return policy.getSpec().getIngress().stream()
+                .anyMatch(rule -> rule.getFrom().isEmpty());
+    }
+
+    /** Returns the source that stands for all Pods of the Ensemble's namespace. */
+    public static NetworkPolicyPeer ownNamespace() {
+        return pods(Map.of());
+    }
+
+    /** Returns the sources for these namespaces and for those of the tenants. */
+    public static List<NetworkPolicyPeer> clients(List<String> namespaces, @Nullable TenantsSpec tenants) {
+        return concat(namespaces.isEmpty() ? List.of() : List.of(namespaces(namespaces)), tenants(tenants));
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
+    }
+
+    private static NetworkPolicyPeer members(ResourceNames names) {
+        return pods(Labels.selector(names));
+    }
+
+    private static NetworkPolicyPeer operator(String namespace) {
+        return new NetworkPolicyPeerBuilder(pods(Map.of(Labels.COMPONENT, "operator")))
+                .withNewNamespaceSelector()
+                .addToMatchLabels(NAMESPACE_NAME, namespace)
+                .endNamespaceSelector()
                 .build();
     }
 
@@ -117,8 +176,8 @@ public final class NetworkPolicies {
                 .build();
     }
 
-    private static List<NetworkPolicyPeer> clients(NetworkPolicySpec spec, @Nullable TenantsSpec tenants) {
-        var clients = new ArrayList<NetworkPolicyPeer>(Objects.requireNonNullElse(spec.clients(), List.of()));
+    private static List<NetworkPolicyPeer> tenants(@Nullable TenantsSpec tenants) {
+        var clients = new ArrayList<NetworkPolicyPeer>();
         if (tenants != null && !tenants.namespaces().isEmpty()) {
             clients.add(namespaces(tenants.namespaces()));
         }
@@ -128,23 +187,22 @@ public final class NetworkPolicies {
         return clients;
     }
 
-    /** A rule without sources would allow all of them, so every rule names at least the members. */
-    private static NetworkPolicyIngressRule rule(int port, List<NetworkPolicyPeer> listed, NetworkPolicyPeer... own) {
-        var sources = new ArrayList<>(List.of(own));
-        sources.addAll(listed);
+    /** A rule without sources allows all of them. */
+    private static NetworkPolicyIngressRule rule(List<Integer> ports, List<NetworkPolicyPeer> sources) {
         return new NetworkPolicyIngressRuleBuilder()
                 .withFrom(sources)
-                .addNewPort()
-                .withProtocol("TCP")
-                .withPort(new IntOrString(port))
-                .endPort()
+                .withPorts(ports.stream().map(NetworkPolicies::port).toList())
                 .build();
+    }
+
+    private static NetworkPolicyPort port(int number) {
+        return new NetworkPolicyPort(null, new IntOrString(number), "TCP");
     }
 
     private static NetworkPolicyPeer pods(Map<String, String> labels) {
         return new NetworkPolicyPeerBuilder()
                 .withNewPodSelector()
-                .withMatchLabels(labels)
+                .withMatchLabels(new TreeMap<>(labels))
                 .endPodSelector()
                 .build();
     }

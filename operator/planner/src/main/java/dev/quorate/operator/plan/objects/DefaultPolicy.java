@@ -14,8 +14,9 @@ import dev.quorate.operator.desired.network.NetworkPolicies;
 import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Decides whether an ensemble has the NetworkPolicy of its {@link Defaults}, and which namespaces that admits. */
+/** Decides whether an ensemble has the NetworkPolicy of its {@link Defaults}, and what that admits. */
 public final class DefaultPolicy {
     /** In {@link Labels#CLIENT_NAMESPACES}, it turns the policy off. */
     public static final String ANY = "*";
@@ -33,12 +34,19 @@ public final class DefaultPolicy {
 
     private DefaultPolicy() {}
 
-    /** The annotation also asks for the policy. A mistyped one neither adds the policy nor removes it. */
+    /** An ensemble that was created beside another policy needs its own only while another one selects the members. */
     public static boolean isWanted(ObservedState observed) {
-        boolean asked = observed.planningInputs().annotations().containsKey(Labels.CLIENT_NAMESPACES)
-                && (problem(observed).isEmpty() || live(observed).isPresent());
-        return (asked || observed.ensemble().defaults() == Defaults.ALL)
+        Defaults defaults = observed.ensemble().defaults();
+        return (isAsked(observed)
+                        || defaults == Defaults.ALL
+                        || (defaults == Defaults.OTHER_POLICY && other(observed).isPresent()))
                 && yieldsTo(observed).isEmpty();
+    }
+
+    /** The annotation also asks for the policy. A mistyped one neither adds the policy nor removes it. */
+    public static boolean isAsked(ObservedState observed) {
+        return observed.planningInputs().annotations().containsKey(Labels.CLIENT_NAMESPACES)
+                && (problem(observed).isEmpty() || live(observed).isPresent());
     }
 
     /** Returns how the Ensemble itself says who may connect, as a clause. */
@@ -80,17 +88,49 @@ public final class DefaultPolicy {
     }
 
     public static NetworkPolicy policy(ObservedState observed) {
-        return NetworkPolicies.defaultPolicy(
+        var clients = new ArrayList<>(
+                NetworkPolicies.clients(listed(observed), observed.spec().tenants()));
+        if (admitsOwnNamespace(observed)) {
+            clients.addFirst(NetworkPolicies.ownNamespace());
+        }
+        return other(observed).isPresent()
+                ? closed(observed, clients)
+                : NetworkPolicies.openDefault(observed.names(), observed.owner(), clients);
+    }
+
+    /** Returns a policy that is no longer wanted but {@link #stays}, with the clients that it has. */
+    public static Optional<NetworkPolicy> remnant(ObservedState observed) {
+        return live(observed)
+                .filter(policy -> stays(observed))
+                .map(policy -> closed(observed, NetworkPolicies.clientsOf(policy)));
+    }
+
+    private static NetworkPolicy closed(ObservedState observed, List<NetworkPolicyPeer> clients) {
+        return NetworkPolicies.closedDefault(
                 observed.names(),
                 observed.owner(),
-                listed(observed),
-                observed.spec().tenants());
+                clients,
+                observed.planningInputs().operatorNamespace());
+    }
+
+    /**
+     * The policy beside which an ensemble was created decides on the Pods of its namespace, unless ours has admitted them
+     * before, or an empty annotation asks for just them.
+     */
+    private static boolean admitsOwnNamespace(ObservedState observed) {
+        return observed.ensemble().defaults() != Defaults.OTHER_POLICY
+                || other(observed).isEmpty()
+                || (isAsked(observed) && entries(observed).isEmpty())
+                || live(observed)
+                        .filter(policy -> NetworkPolicies.clientsOf(policy).contains(NetworkPolicies.ownNamespace()))
+                        .isPresent();
     }
 
     /** Returns the policy if it exists and is the ensemble's. */
-    public static Optional<HasMetadata> live(ObservedState observed) {
+    public static Optional<NetworkPolicy> live(ObservedState observed) {
         return observed.live("NetworkPolicy", observed.names().defaultNetworkPolicy())
-                .filter(policy -> OptionalObjects.isOurs(observed, policy));
+                .filter(policy -> OptionalObjects.isOurs(observed, policy))
+                .map(NetworkPolicy.class::cast);
     }
 
     /** Returns the valid names in the annotation. */
@@ -110,9 +150,14 @@ public final class DefaultPolicy {
     /** Returns the namespaces whose clients the policy admits, such as "the namespaces a, b". */
     public static String describeAdmitted(ObservedState observed) {
         TenantsSpec tenants = observed.spec().tenants();
-        List<String> names = Stream.concat(Stream.of(observed.names().namespace()), listed(observed).stream())
+        List<String> names = Stream.concat(
+                        Stream.of(observed.names().namespace()).filter(own -> admitsOwnNamespace(observed)),
+                        listed(observed).stream())
                 .distinct()
                 .toList();
+        if (names.isEmpty()) {
+            return tenants == null ? "no namespace" : "the namespaces of spec.tenants";
+        }
         return (names.size() == 1 ? "the namespace " : "the namespaces ")
                 + String.join(", ", names)
                 + (tenants == null ? "" : " and those of spec.tenants");
@@ -147,15 +192,24 @@ public final class DefaultPolicy {
                         .isEmpty();
     }
 
-    /** Returns the name of an observed policy that the ensemble's ports may depend on after its own has gone. */
+    /** Whether the policy is not deleted, because the other one alone may close the members' ports. */
+    public static boolean stays(ObservedState observed) {
+        return isLeaving(observed) && other(observed).isPresent();
+    }
+
+    /** Returns the first of the observed {@link #others}. */
     public static Optional<String> other(ObservedState observed) {
         List<NetworkPolicy> all = observed.objects().stream()
                 .filter(NetworkPolicy.class::isInstance)
                 .map(NetworkPolicy.class::cast)
+                .filter(policy -> !OptionalObjects.isOurs(observed, policy))
                 .toList();
-        return others(observed, all).stream()
-                .map(policy -> policy.getMetadata().getName())
-                .findFirst();
+        return all.isEmpty()
+                ? Optional.empty()
+                : others(observed, all).stream()
+                        .map(policy -> policy.getMetadata().getName())
+                        .sorted()
+                        .findFirst();
     }
 
     /** Returns the ingress policies that select a member, and that no operator has created for this ensemble. */

@@ -33,16 +33,12 @@ public final class OptionalObjects {
         Optional<NetworkPolicy> replacement = wantedPolicy(observed);
         String wanted =
                 replacement.map(policy -> policy.getMetadata().getName()).orElse("");
-        boolean defaultStays = DefaultPolicy.isLeaving(observed)
-                && DefaultPolicy.other(observed).isPresent();
         return replacement
                 .flatMap(policy -> reconcile(observed, POLICY, wanted, policy))
                 .or(() -> Stream.of(
                                 observed.names().networkPolicy(),
                                 observed.names().defaultNetworkPolicy())
                         .filter(name -> !name.equals(wanted))
-                        .filter(name ->
-                                !(defaultStays && name.equals(observed.names().defaultNetworkPolicy())))
                         .flatMap(name -> reconcile(observed, POLICY, name, null).stream())
                         .findFirst());
     }
@@ -67,7 +63,7 @@ public final class OptionalObjects {
                         observed.planningInputs().operatorNamespace()))
                 .or(() -> DefaultPolicy.isWanted(observed)
                         ? Optional.of(DefaultPolicy.policy(observed))
-                        : Optional.empty())
+                        : DefaultPolicy.remnant(observed))
                 .map(policy -> ownedByPvcs(observed, policy));
     }
 

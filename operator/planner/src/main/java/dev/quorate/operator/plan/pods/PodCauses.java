@@ -3,6 +3,7 @@ package dev.quorate.operator.plan.pods;
 import dev.quorate.admin.MemberStatus.DialFailure;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.operator.plan.membership.ReplacementAdvice;
+import dev.quorate.operator.plan.objects.DefaultPolicy;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.NodeTrouble;
@@ -76,7 +77,10 @@ public final class PodCauses {
      */
     private static String networkAdvice(ObservedState observed, ObservedPod pod) {
         if (!pod.terminating() && PeerCauses.of(observed, pod.id()).isPresent()) {
-            return PeerCauses.describe(observed, pod.id());
+            return PeerCauses.describe(observed, pod.id()) + otherPolicy(observed);
+        }
+        if (observed.freshReports().isEmpty()) {
+            return pod.started() && !pod.terminating() && !pod.crashing() ? otherPolicy(observed) : "";
         }
         boolean allAlone = observed.pods().values().stream()
                 .allMatch(each -> each.status().unreadyMs() > NO_LEADER_MS
@@ -91,8 +95,19 @@ public final class PodCauses {
                         && observed.pods().size() > 1
                         && observed.pods().lastKey() == pod.id()
                 ? ". The members do not seem to reach each other: check that NetworkPolicies allow them ingress and egress"
-                        + " on port 2888, and egress to DNS"
+                        + " on port 2888, and egress to DNS" + otherPolicy(observed)
                 : "";
+    }
+
+    /** Names a policy that may isolate the members, unless one of the operator opens their ports. */
+    private static String otherPolicy(ObservedState observed) {
+        return DefaultPolicy.other(observed)
+                .filter(name -> observed.spec().networkPolicy() == null
+                        && DefaultPolicy.live(observed).isEmpty())
+                .map(
+                        name -> ". NetworkPolicy " + name
+                                + " selects the members. Let your policies admit the operator to port 8080 and the members to port 2888, or set spec.networkPolicy")
+                .orElse("");
     }
 
     /** The scheduler names neither the PVC nor its StorageClass. While it waits for a provisioner, it reports nothing. */

@@ -13,11 +13,12 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests which copies of policies a list shows to be outdated, and how many lists that takes. */
-class PolicyVersionsTest {
+class PolicyCacheTest {
     private static final byte[] LIST = """
             {"items": [{"metadata": {"namespace": "a", "name": "zk", "resourceVersion": "7"}},
                        {"metadata": {"namespace": "b", "name": "zk", "resourceVersion": "8"}}]}
@@ -33,7 +34,7 @@ class PolicyVersionsTest {
     private volatile int code = 200;
     private long nowMs;
 
-    PolicyVersionsTest() throws IOException {
+    PolicyCacheTest() throws IOException {
         server.on("/", exchange -> {
             paths.add(exchange.getRequestURI().getPath());
             StubHttpServer.respond(exchange, code, LIST);
@@ -48,7 +49,7 @@ class PolicyVersionsTest {
 
     @Test
     void oneListShowsTheChangedAndDeletedPoliciesOfAllNamespaces() {
-        var versions = new PolicyVersions(client, true, () -> nowMs);
+        var versions = new PolicyCache(client, true, () -> nowMs);
         assertThat(versions.isOutdated(policy("c", "9"), 0)).isFalse();
 
         nowMs = 30_000;
@@ -62,9 +63,38 @@ class PolicyVersionsTest {
     }
 
     @Test
+    void policyOfAUserIsReadOnlyWhenItHasChanged() {
+        String list = """
+        {"items": [{"metadata": {"namespace": "a", "name": "deny", "resourceVersion": "%d"}},
+                   {"metadata": {"namespace": "a-2", "name": "deny", "resourceVersion": "3"}},
+                   {"metadata": {"namespace": "a", "name": "zk", "resourceVersion": "4", "labels":
+                     {"quorate.dev/ensemble": "zk", "app.kubernetes.io/managed-by": "quorate-operator"}}}]}
+        """;
+        var version = new AtomicInteger(1);
+        server.on(
+                "/apis/networking.k8s.io/v1/networkpolicies",
+                exchange -> StubHttpServer.respond(
+                        exchange, 200, list.formatted(version.get()).getBytes(UTF_8)));
+        server.on("/apis/networking.k8s.io/v1/namespaces", exchange -> {
+            paths.add(exchange.getRequestURI().getPath());
+            StubHttpServer.respond(exchange, 200, "{\"metadata\": {\"name\": \"deny\"}}".getBytes(UTF_8));
+        });
+        var cache = new PolicyCache(client, true, () -> nowMs);
+        assertThat(cache.ofUsers("a")).isEmpty();
+
+        for (int period = 1; period <= 4; period++) {
+            nowMs += 30_000;
+            version.set(period < 3 ? 1 : 2);
+            assertThat(cache.ofUsers("a")).hasSize(1);
+        }
+
+        assertThat(paths).hasSize(2).containsOnly("/apis/networking.k8s.io/v1/namespaces/a/networkpolicies/deny");
+    }
+
+    @Test
     void refusedListConfirmsNoPolicy() {
         code = 403;
-        var versions = new PolicyVersions(client, false, () -> nowMs);
+        var versions = new PolicyCache(client, false, () -> nowMs);
         assertThat(versions.isOutdated(policy("a", "7"), 0)).isFalse();
 
         nowMs = 30_000;
