@@ -7,6 +7,13 @@ metadata:
     {{- include "operator.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicaCount }}
+  {{- /* A standby of 0.9.0 that takes over can repeat a failed restore. Under Argo CD lookup finds nothing. */}}
+  {{- $installed := lookup "apps/v1" "Deployment" .Release.Namespace (include "operator.fullname" .) }}
+  {{- if eq (dig "metadata" "labels" "app.kubernetes.io/version" "0.9.0" $installed) "0.9.0" }}
+  strategy:
+    rollingUpdate:
+      maxUnavailable: 100%
+  {{- end }}
   selector:
     matchLabels:
       {{- include "operator.selector" . | nindent 6 }}

@@ -65,6 +65,11 @@ class RenderingTest {
     }
 
     @Test
+    void operatorOfAnUnknownReleaseStopsWithoutAHandOver() {
+        assertThat(Chart.render()).containsPattern("rollingUpdate:\\s+maxUnavailable: 100%");
+    }
+
+    @Test
     void lintFindsNothing() {
         var result = new Helm(Chart.FOLDER).lint().strict().call();
         assertThat(result.isFailed())

@@ -1,6 +1,7 @@
 package dev.quorate.operator.execute;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.access.AccessCheck;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * the Job is deleted before an operator has seen it.
  */
 public final class RestoreJob {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** The order of a map differs between processes, and must not change the Job's hash. */
+    private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
     private final ClusterApi api;
     private final Owner owner;

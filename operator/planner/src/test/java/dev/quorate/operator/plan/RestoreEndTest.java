@@ -1,5 +1,7 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.crds.PodTemplateBuilder;
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.ResourceSpec;
@@ -119,6 +121,25 @@ class RestoreEndTest {
         succeed();
 
         assertThat(restore.restored).hasSize(1);
+    }
+
+    @Test
+    void orderOfAMapDoesNotReplaceTheJob() {
+        var selector = new TreeMap<>(Map.of("disk", "ssd", "pool", "a"));
+        restore.job.unschedulable = true;
+        selectNodes(selector);
+        String job = jobUid();
+
+        selectNodes(selector.reversed());
+
+        assertThat(jobUid()).isEqualTo(job);
+    }
+
+    private void selectNodes(Map<String, String> selector) {
+        cluster.spec = cluster.spec.toBuilder()
+                .podTemplate(PodTemplateBuilder.empty().nodeSelector(selector).build())
+                .build();
+        cluster.reconcile();
     }
 
     @Test
