@@ -330,6 +330,9 @@ metadata:
   namespace: "quorate-system"
 spec:
   replicas: 1
+  strategy:
+    rollingUpdate:
+      maxUnavailable: "100%"
   selector:
     matchLabels:
       app.kubernetes.io/name: "quorate-operator"

@@ -167,6 +167,9 @@ metadata:
   namespace: "quorate-system"
 spec:
   replicas: 2
+  strategy:
+    rollingUpdate:
+      maxUnavailable: "100%"
   selector:
     matchLabels:
       app.kubernetes.io/name: "quorate-operator"
