@@ -338,6 +338,34 @@ class TenantPlannerTest {
     }
 
     @Test
+    void passwordFromAVaultReplacesTheOperatorsAndCanOverlapWithTheNext() {
+        model.settle();
+        putKey(TenantSecret.PASSWORD, "first");
+        assertSettlesAs(TenantReason.Active);
+        model.assertAcceptsOnly("first");
+        assertThat(model.value("jaas.conf")).contains("password=\"first\"");
+
+        putKey(TenantSecret.PREVIOUS_PASSWORD, "first");
+        model.previousPasswordUnused = OVERLAP;
+        assertSettlesAs(TenantReason.Active);
+        model.previousPasswordUnused = null;
+        putKey(TenantSecret.PASSWORD, "second");
+        assertSettlesAs(TenantReason.RotatingCredentials);
+        model.assertAcceptsOnly("first", "second");
+
+        model.previousPasswordUnused = OVERLAP;
+        assertSettlesAs(TenantReason.Active);
+        model.assertAcceptsOnly("second");
+    }
+
+    private void putKey(String key, String value) {
+        model.secret = new TenantSecret(
+                new SecretBuilder(Objects.requireNonNull(model.secret).secret())
+                        .addToData(key, BindingSecret.encode(value))
+                        .build());
+    }
+
+    @Test
     void restoredEnsembleGetsThePasswordOfTheSecretAgain() {
         model.settle();
         String password = model.password();
