@@ -84,7 +84,8 @@ class SecretRotationTest {
 
             write("token.alt", "");
             await().atMost(LIMIT).until(() -> commandStatus(member) == 401);
-            log.awaitMessage("token.alt is empty", "No secret of this file is accepted");
+            log.awaitMessage(
+                    "token.alt is empty", "copy the file from another member", "No secret of this file is accepted");
         }
     }
 
@@ -104,7 +105,9 @@ class SecretRotationTest {
                     .filteredOn(problem -> problem.code() == Problem.Code.UnusableFile)
                     .singleElement()
                     .extracting(Problem::withNextStep, STRING)
-                    .contains("1.key is shorter than", "Keeping the previous secret", "next start would fail");
+                    .contains("1.key is shorter than", "Keeping the previous secret", "next start would fail")
+                    .contains("copy the file from another member")
+                    .doesNotContain("urandom");
 
             write("1.key", OLD_KEY);
             await().atMost(LIMIT).until(() -> status(member).unusableFiles() == null);

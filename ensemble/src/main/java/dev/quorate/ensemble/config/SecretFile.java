@@ -87,8 +87,9 @@ final class SecretFile {
         return text.isEmpty() ? tooShort(setting + " " + path + " is empty") : new Reading(text, null, false);
     }
 
-    private Reading tooShort(String defect) {
-        return new Reading("", defect + ": head -c 32 /dev/urandom | base64 > " + path, true);
+    /** A new secret would differ from that of the other members, and a new peer key would lock this member out. */
+    private static Reading tooShort(String defect) {
+        return new Reading("", defect + ". All members need the same secret: copy the file from another member", true);
     }
 
     void apply(Reading reading) {
