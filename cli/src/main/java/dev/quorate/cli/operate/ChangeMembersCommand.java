@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 @Examples({
     "quorate members",
     "quorate members --config /etc/quorate/zoo.cfg",
-    "quorate members --add 'server.4=zk4:2888:3888' --remove 2"
+    "quorate members --add 'server.4=zk4:2888:3888;2181' --remove 2"
 })
 public final class ChangeMembersCommand extends MembersCommand {
     private static final String NO_QUORUM = "NewConfigNoQuorum";
