@@ -114,6 +114,31 @@ class SecretRotationTest {
         }
     }
 
+    @Test
+    void unusableFilesOfUsersAreReportedAndPreventNoStart() throws Exception {
+        Path users = Files.createDirectory(folder.resolve("users"));
+        write("users/usable", "password");
+        write("users/empty", "");
+        Files.write(users.resolve("latin"), new byte[] {'a', (byte) 0xc3, '('});
+        Files.createSymbolicLink(users.resolve("link"), folder.resolve("absent"));
+        // No client can log in with these.
+        write("users/.hidden", "");
+        Files.createDirectory(users.resolve("lost+found"));
+        try (var servers = new TestEnsemble(folder);
+                var log = new CapturedLog("dev.quorate", Level.WARN)) {
+            var member = servers.start("member", "clientPort=0", "quorate.saslUsersDir=" + users)
+                    .awaitServing();
+            await().atMost(LIMIT).until(() -> status(member).unusableFiles() != null);
+
+            assertThat(status(member).unusableFiles()).hasSize(3).noneMatch(MemberStatus.UnusableFile::preventsStart);
+            for (String user : List.of("empty", "latin", "link")) {
+                log.awaitMessage("file is unusable", users.resolve(user).toString());
+                Files.delete(users.resolve(user));
+            }
+            await().atMost(LIMIT).until(() -> status(member).unusableFiles() == null);
+        }
+    }
+
     /** Editors and deployment tools remove a file before they write it. */
     @Test
     void fileThatIsMissingForAMomentRevokesNothing() throws Exception {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.admin.MemberStatus.UnusableFile;
 import dev.quorate.ensemble.auth.KerberosService;
 import dev.quorate.ensemble.auth.PrincipalRules;
 import dev.quorate.ensemble.auth.SaslSettings;
@@ -7,6 +8,7 @@ import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class SaslConfigReader {
     private static final String USER_PREFIX = "user_";
     private static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
+
+    /** A status shows a limited number of files, which must leave room for the TLS files. */
+    private static final int MAX_REPORTED_USERS = 5;
 
     private final ConfigFile file;
     private final SettingValues values;
@@ -166,7 +172,7 @@ final class SaslConfigReader {
 
     /** Checks a file now and while the member runs. Returns whether it is usable now. */
     private boolean check(Supplier<@Nullable String> problem) {
-        secrets.alsoCheck(problem);
+        secrets.alsoCheck(() -> Stream.ofNullable(problem.get()).map(message -> new UnusableFile(message, true)));
         String found = problem.get();
         if (found != null) {
             file.problem(found);
@@ -182,12 +188,43 @@ final class SaslConfigReader {
         check(() -> Files.isDirectory(directory) && Files.isReadable(directory)
                 ? null
                 : Settings.SASL_USERS_DIR + " " + directory + " is not a readable directory");
+        secrets.alsoCheck(() -> unusablePasswords(directory).stream());
         return directory;
     }
 
+    /** Such a file refuses only its own user, so it prevents no start. */
+    private static List<UnusableFile> unusablePasswords(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> isUserName(entry.getFileName().toString()))
+                    .sorted()
+                    .flatMap(entry -> Stream.ofNullable(passwordProblem(entry)))
+                    .limit(MAX_REPORTED_USERS)
+                    .map(problem -> new UnusableFile(problem + ". No secret of this file is accepted", false))
+                    .toList();
+        } catch (IOException | UncheckedIOException reportedForTheDirectory) {
+            return List.of();
+        }
+    }
+
+    private static @Nullable String passwordProblem(Path entry) {
+        String subject = "password file " + entry;
+        if (!Files.isRegularFile(entry)) {
+            return Files.isSymbolicLink(entry) && !Files.exists(entry) ? "The " + subject + " is a broken link" : null;
+        }
+        try {
+            return TextFiles.readValue(entry).isEmpty() ? "The " + subject + " is empty" : null;
+        } catch (IOException unreadable) {
+            return "Cannot read the " + subject + ": " + describe(unreadable);
+        }
+    }
+
     /** The name comes from the client. It must be a plain file name, and not one of Kubernetes' hidden links. */
+    private static boolean isUserName(String name) {
+        return name.matches("[^./\\\\\\p{Cntrl}][^/\\\\\\p{Cntrl}]*");
+    }
+
     private static @Nullable String readPassword(Path directory, String user) throws IOException {
-        if (!user.matches("[^./\\\\\\p{Cntrl}][^/\\\\\\p{Cntrl}]*") || !Files.isRegularFile(directory.resolve(user))) {
+        if (!isUserName(user) || !Files.isRegularFile(directory.resolve(user))) {
             return null;
         }
         String password = TextFiles.readValue(directory.resolve(user));

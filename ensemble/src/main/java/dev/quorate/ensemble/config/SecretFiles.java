@@ -34,7 +34,7 @@ public final class SecretFiles {
 
     private final List<String> inlinePeerKeys;
     private final List<SecretFile> files = new ArrayList<>();
-    private final List<Supplier<@Nullable String>> otherChecks = new ArrayList<>();
+    private final List<Supplier<Stream<UnusableFile>>> otherChecks = new ArrayList<>();
     private List<SecretFile.Reading> applied = List.of();
     private volatile Contents contents;
     private volatile List<UnusableFile> unusable = List.of();
@@ -90,8 +90,8 @@ public final class SecretFiles {
         return contents.superPassword().stream().findFirst().orElse("");
     }
 
-    /** Also reports a file that is read at each login. The check returns what would prevent a start, or null. */
-    void alsoCheck(Supplier<@Nullable String> check) {
+    /** Also reports files that are read at each login. */
+    void alsoCheck(Supplier<Stream<UnusableFile>> check) {
         otherChecks.add(check);
     }
 
@@ -127,9 +127,7 @@ public final class SecretFiles {
         applied = readings;
         unusable = Stream.concat(
                         files.stream().flatMap(file -> Stream.ofNullable(file.unusable())),
-                        otherChecks.stream()
-                                .flatMap(check -> Stream.ofNullable(check.get()))
-                                .map(problem -> new UnusableFile(problem, true)))
+                        otherChecks.stream().flatMap(Supplier::get))
                 .toList();
         return new Contents(
                 inlinePeerKeys.isEmpty() ? secretsFor(Settings.PEER_KEY_FILE) : inlinePeerKeys,

@@ -145,8 +145,11 @@ class ReloadPropertyTest {
                                 token.file,
                                 alternateToken.file,
                                 superPassword.file,
+                                user.file,
                                 keytab.file)
                         .filter(ModelFile::isUnusable)
+                        // Without a file of that name, there is no such user.
+                        .filter(file -> !file.equals(user.file) || Files.isRegularFile(file.path))
                         .toList();
                 assertThat(secrets.unusableFiles()).as(when).hasSameSizeAs(unusable);
                 unusable.forEach(file -> assertNames(secrets.unusableFiles(), file, when));
