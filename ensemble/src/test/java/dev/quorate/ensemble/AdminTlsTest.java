@@ -89,6 +89,15 @@ class AdminTlsTest {
         }
     }
 
+    /** ZooKeeper also serves plain HTTP with these settings. */
+    @Test
+    void unifiedPortWarnsThatPlainHttpNeedsNoCertificate() throws Exception {
+        var member = start(ca.issue("CN=member", HOST), "admin.portUnification=true\nadmin.needClientAuth=true");
+        assertThat(member.config().warnings())
+                .anyMatch(warning -> warning.contains("admin.needClientAuth") && warning.contains(FORCE));
+        assertThat(get(plain(port), Routes.STATUS)).startsWith("HTTP/1.1 200");
+    }
+
     @Test
     void clientChecksTheCaAndTheSubjectAlternativeName() throws Exception {
         start(ca.issue("CN=" + HOST, "*.members.test"), FORCE);
@@ -118,7 +127,7 @@ class AdminTlsTest {
         }
         assertThat(get(plain(port), Routes.LIVENESS)).startsWith("HTTP/1.1 200");
         assertThat(get(plain(port), Routes.READINESS)).doesNotStartWith("HTTP/1.1 403");
-        assertThat(get(plain(port), Routes.METRICS)).startsWith("HTTP/1.1 403");
+        assertThat(get(plain(port), Routes.METRICS)).startsWith("HTTP/1.1 403").contains("admin.needClientAuth");
         assertThat(get(secure(ca.issue("CN=prometheus").context(), port), Routes.METRICS))
                 .startsWith("HTTP/1.1 200");
     }

@@ -197,6 +197,12 @@ public final class Admin implements AutoCloseable {
             boolean given = reports.stream()
                     .anyMatch(
                             report -> Objects.requireNonNull(report.endpoint()).isAddress());
+            // A member that misses a certificate may just reset the connection, so the error cannot tell.
+            boolean usesTls = reports.stream()
+                    .anyMatch(report -> "https"
+                            .equals(Objects.requireNonNull(report.endpoint())
+                                    .uri()
+                                    .getScheme()));
             throw new CliException(
                     ExitCode.UNREACHABLE,
                     "No member responds on its admin port: "
@@ -205,7 +211,8 @@ public final class Admin implements AutoCloseable {
                                                     .name() + " (" + report.error() + ")")
                                     .collect(Collectors.joining(", "))
                             + ". Check that the members run"
-                            + (given ? ", and that --endpoints or QUORATE_ENDPOINTS names their admin ports" : ""));
+                            + (given ? ", and that --endpoints or QUORATE_ENDPOINTS names their admin ports" : "")
+                            + (given && usesTls ? ". If they set admin.needClientAuth, check --cert and --key" : ""));
         }
     }
 

@@ -68,7 +68,8 @@ class TlsTest {
         new Cli().ok("inspect", backup);
 
         String caFile = folder.resolve("member/ca.crt").toString();
-        ensemble.cli().fails(ExitCode.UNREACHABLE, "status", "--cacert", caFile);
+        assertThat(ensemble.cli().fails(ExitCode.UNREACHABLE, "status", "--cacert", caFile))
+                .contains("admin.needClientAuth", "--cert");
     }
 
     /** Needs its own JVM, because Netty logs when its classes are initialized. */

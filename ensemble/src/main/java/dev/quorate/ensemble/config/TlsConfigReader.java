@@ -53,6 +53,9 @@ final class TlsConfigReader {
         boolean adminNeedsCertificate = values.get(Settings.ADMIN_NEED_CLIENT_AUTH);
         if (adminNeedsCertificate && adminPort == PortMode.PLAIN && values.get(Settings.ADMIN_ENABLED)) {
             file.problem("admin.needClientAuth has no effect on plain HTTP: set admin.forceHttps=true or remove it");
+        } else if (adminNeedsCertificate && adminPort == PortMode.BOTH) {
+            file.safetyWarning("admin.needClientAuth has no effect on plain HTTP, which admin.portUnification admits:"
+                    + " set admin.forceHttps=true");
         }
         TlsSettings.Profile client = null;
         if (secure != null || clientPort != PortMode.PLAIN) {

@@ -468,7 +468,7 @@ public final class Settings {
             "admin.needClientAuth",
             DEMAND,
             "false",
-            "Requires a certificate from a CA of the peers for HTTPS. With `admin.forceHttps`, only `/livez` and `/readyz` then answer without one.");
+            "Requires a certificate from a CA of the peers for HTTPS. With `admin.forceHttps`, only `/livez` and `/readyz` then answer without one. With `admin.portUnification` alone, plain HTTP needs none.");
 
     // Administration and the process.
     public static final Setting<Set<String>> WORDS = define(

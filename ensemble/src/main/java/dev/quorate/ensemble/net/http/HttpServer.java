@@ -411,7 +411,11 @@ public final class HttpServer implements AutoCloseable {
             Consumer<Answer> answer = page -> context.executor().execute(() -> write(context, page, head));
             boolean reads = head || request.method().equals(HttpMethod.GET);
             if (requiresTls && !PortTls.isEncrypted(context.channel()) && !(reads && plainPaths.contains(path))) {
-                answer.accept(Answer.line(403, "This request needs HTTPS, because admin.forceHttps is set"));
+                answer.accept(Answer.line(
+                        403,
+                        tls.needsCertificate()
+                                ? "This request needs HTTPS and a client certificate, because admin.forceHttps and admin.needClientAuth are set"
+                                : "This request needs HTTPS, because admin.forceHttps is set"));
             } else if (reads) {
                 handler.get(path, answer);
             } else if (request.method().equals(HttpMethod.POST)) {

@@ -39,6 +39,10 @@ public final class PortTls {
         this.timeoutMs = timeoutMs;
     }
 
+    public boolean needsCertificate() {
+        return clientAuth == ClientAuth.NEED;
+    }
+
     public PortMode mode() {
         return mode;
     }
