@@ -154,13 +154,10 @@ public class RestoreCommand extends JobCommand {
             }
             OfflineTree tree = backup.completeTree();
             List<Tenant> changed = TenantCredentials.changes(tree, chosen);
+            List<String> notes = TenantCredentials.describe(tree, changed);
             files.restore(tree, seenZxid, targetOptions.restoreLevel(tree), changed);
             noteMemory(tree);
-            if (!changed.isEmpty()) {
-                terminal()
-                        .note("Dropped credentials of " + Units.count(changed.size(), "tenant")
-                                + ". Add the current ones with 'quorate tenant'");
-            }
+            notes.forEach(terminal()::note);
             return new Result(
                     new MemberRestored(
                             directory, id, member.clusterId(), true, Units.hex(tree.lastZxid()), backup.summary()),

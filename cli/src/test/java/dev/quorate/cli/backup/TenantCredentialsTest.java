@@ -72,6 +72,23 @@ class TenantCredentialsTest {
     }
 
     @Test
+    void restoreNamesWhatItDropsAndKeeps() throws Exception {
+        Path backup = backUp(
+                List.of(tenant("shop", true), tenant("ns.app", true, "sasl:app").withOwner("uid")));
+
+        assertThat(new Cli()
+                        .ok(line("restore", backup, "--data-dir", folder.resolve("a"), OPTION, "drop-issued"))
+                        .err())
+                .containsPattern("Dropped .*: ns.app \\(1 password\\)\\.")
+                .containsPattern("Kept .*: ns.app \\(sasl:app\\), shop \\(1 password\\)");
+        assertThat(new Cli()
+                        .ok(line("restore", backup, "--data-dir", folder.resolve("b"), OPTION, "drop"))
+                        .err())
+                .containsPattern("Dropped .*: ns.app \\(1 password, sasl:app\\), shop \\(1 password\\)")
+                .doesNotContain("Kept");
+    }
+
+    @Test
     void backupWithoutCredentialsNeedsNoOption() throws Exception {
         Path backup = backUp(List.of(tenant("shop.app", false).withOwner("uid")));
         new Cli().ok(line("restore", backup, "--data-dir", folder.resolve("data")));

@@ -6,10 +6,12 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Tenant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -71,6 +73,42 @@ public final class TenantCredentials {
                 .map(tenant -> keepOnly(tenant, chosen.apply(credentials(tenant))))
                 .filter(tenant -> !tenant.equals(tree.tenants().named(tenant.name())))
                 .toList();
+    }
+
+    /** Returns a sentence for the credentials that {@link #changes} drops, and one for those that it keeps, if any. */
+    public static List<String> describe(OfflineTree tree, List<Tenant> changes) {
+        var changed = changes.stream().collect(Collectors.toMap(Tenant::name, TenantCredentials::credentials));
+        var dropped = new ArrayList<TenantSpec>();
+        var kept = new ArrayList<TenantSpec>();
+        for (Tenant tenant : tree.tenants().all()) {
+            TenantSpec before = credentials(tenant);
+            TenantSpec after = changed.getOrDefault(tenant.name(), before);
+            if (changed.containsKey(tenant.name())) {
+                dropped.add(new TenantSpec(
+                        before.name(),
+                        before.path(),
+                        without(before.identities(), after.identities()),
+                        without(before.passwordHashes(), after.passwordHashes()),
+                        before.limits()));
+            }
+            if (after.hasCredentials()) {
+                kept.add(after);
+            }
+        }
+        var sentences = new ArrayList<String>();
+        if (!dropped.isEmpty()) {
+            sentences.add("Dropped credentials of tenants: " + TenantSpec.describeCredentials(dropped, MAX_NAMED)
+                    + ". Add the current ones with 'quorate tenant'");
+        }
+        if (!kept.isEmpty()) {
+            sentences.add("Kept credentials of tenants: " + TenantSpec.describeCredentials(kept, MAX_NAMED)
+                    + ". If one was revoked after the backup, revoke it again with 'quorate tenant'");
+        }
+        return sentences;
+    }
+
+    private static List<String> without(List<String> all, List<String> kept) {
+        return all.stream().filter(each -> !kept.contains(each)).toList();
     }
 
     private static TenantSpec credentials(Tenant tenant) {
