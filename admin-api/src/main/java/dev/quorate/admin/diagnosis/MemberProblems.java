@@ -80,6 +80,14 @@ final class MemberProblems {
                     member.name() + " is behind, because " + answer.lag().cause(),
                     answer.lag().nextStep(),
                     !vitals.inSync()));
+        } else if (!vitals.inSync()
+                && member.id() != null
+                && vitals.unlistedServers().contains(member.id())) {
+            problems.add(Problem.failure(
+                    Code.MemberNotInSync,
+                    member.id(),
+                    member.name() + " is not in sync, because the members send no data to an unlisted server",
+                    "Add it with 'quorate members', or stop it."));
         } else if (!vitals.inSync()) {
             problems.add(Problem.failure(
                     Code.MemberNotInSync,

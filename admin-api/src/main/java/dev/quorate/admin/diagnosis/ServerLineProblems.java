@@ -52,10 +52,11 @@ final class ServerLineProblems {
                     Problem.warning(
                             Problem.Code.UnlistedServer,
                             null,
-                            "No data goes to the unlisted "
+                            "The members refuse the unlisted "
                                     + (unlisted.size() == 1 ? "server " : "servers ")
                                     + Words.list(unlisted)
-                                    + ", or none after the next reconnect, because there is no peer key, and a login, a tenant or an ACL protects the data",
+                                    + ", because the data is protected (by a login, a tenant or an ACL) and there is no peer key."
+                                    + " A link that already gets data keeps working until it closes",
                             "Stop a server that you do not know. Otherwise add it with 'quorate members', or list it in the server"
                                     + " lines of all members. A peer key on all servers, or quorate.peerAuth=none, also admits it."));
         }

@@ -70,6 +70,20 @@ class HealthTest {
     }
 
     @Test
+    void refusedServerIsToldTheCauseFirst() {
+        String status = STATUS.replace("LEVEL", "3")
+                .replace("\"inSync\":true", "\"inSync\":false")
+                .replace(
+                        "MORE",
+                        "\"serverLines\":{\"listed\":[],\"unapplied\":[],\"separateTrees\":[],\"refused\":[],"
+                                + "\"refusedBy\":[2]},");
+        Problem first = Health.seenBy(AdminJson.readResponse(status, MemberStatus.class))
+                .getFirst();
+        assertThat(first.failsStatus()).isTrue();
+        assertThat(first.withNextStep()).contains("unlisted", "quorate members").doesNotContain("disk");
+    }
+
+    @Test
     void pausedMemberIsNotSaidToHaveExited() {
         assertThat(only(diagnose(new Silence("request timed out", false))).nextStep())
                 .contains("paused")

@@ -111,8 +111,18 @@ public final class ChangeMembersCommand extends MembersCommand {
                     throw e;
                 }
                 member = admin.serving().getFirst();
-                if (!connected(member.status()).containsAll(awaited)) {
-                    throw e;
+                List<Integer> absent = new ArrayList<>(awaited);
+                absent.removeAll(connected(member.status()));
+                if (!absent.isEmpty()) {
+                    // Only the leader knows its learners.
+                    throw member.status().role() != MemberStatus.Role.LEADER
+                            ? e
+                            : new CliException(
+                                    ExitCode.CONFLICT,
+                                    "Nothing was changed, because the new voters " + absent
+                                            + " are not connected to the leader (" + NO_QUORUM
+                                            + "). Start them first. If they run, their logs say why they cannot connect",
+                                    e);
                 }
                 if (System.nanoTime() - deadlineNs > 0) {
                     throw new CliException(

@@ -63,7 +63,7 @@ class AddMemberTest {
     @Test
     void absentServerFailsAfterOneRequest() {
         assertThat(cli.fails(ExitCode.CONFLICT, "members", "--add", ensemble.serverLine(2)))
-                .contains("A voter is not in sync");
+                .contains("[2] are not connected", "NewConfigNoQuorum");
         assertThat(requests).hasValue(1);
     }
 
