@@ -22,7 +22,12 @@ public final class OpenDataOption {
      */
     public void require(String exposure) {
         if (!allowed) {
-            throw new CliException(ExitCode.CONFLICT, exposure + ". To open the data, add " + NAME);
+            throw new CliException(ExitCode.CONFLICT, refusal(exposure));
         }
+    }
+
+    /** Returns the message of {@link #require}, for a command that reports several refusals at once. */
+    public static String refusal(String exposure) {
+        return exposure + ". To open the data, add " + NAME;
     }
 }

@@ -22,6 +22,7 @@ import dev.quorate.ensemble.tree.model.Tenant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -161,35 +162,41 @@ public final class ExportCommand extends CliCommand {
     }
 
     private SnapshotExport check(OfflineTree tree) {
-        checkTenants(tree);
         var export = new SnapshotExport(tree);
-        checkTtls(export.ttlZnodes());
+        var refusals = new ArrayList<String>();
+        checkTenants(tree, refusals);
+        checkTtls(export.ttlZnodes(), refusals);
+        if (!refusals.isEmpty()) {
+            throw new CliException(ExitCode.CONFLICT, "Nothing was exported. " + String.join(". ", refusals));
+        }
         warn(export.warnings());
         return export;
     }
 
-    private void checkTtls(long znodes) {
+    private void checkTtls(long znodes, List<String> refusals) {
         if (znodes == 0 || zooKeeperKeepsTtls) {
             return;
         }
         String loss = "ZooKeeper deletes " + Units.count(znodes, "TTL znode") + " and any children, unless it is 3.5.4"
                 + " or later and runs with -Dzookeeper.extendedTypesEnabled=true";
-        if (!allowTtlLoss) {
-            throw new CliException(
-                    ExitCode.CONFLICT,
-                    "Nothing was exported. " + loss + ". Put the line extendedTypesEnabled=true into "
-                            + (zooKeeperConfig == null
-                                    ? "its zoo.cfg, and name that file with --zookeeper-config"
-                                    : zooKeeperConfig)
-                            + ". To accept the risk, add --allow-ttl-loss");
+        if (allowTtlLoss) {
+            warn(List.of("Warning: " + loss));
+        } else {
+            refusals.add(loss + ". Put the line extendedTypesEnabled=true into "
+                    + (zooKeeperConfig == null
+                            ? "its zoo.cfg, and name that file with --zookeeper-config"
+                            : zooKeeperConfig)
+                    + ". To accept the risk, add --allow-ttl-loss");
         }
-        warn(List.of("Warning: " + loss));
     }
 
-    private void checkTenants(OfflineTree tree) {
-        TenantExposure.withoutTenants(tree)
-                .ifPresent(exposure -> openData.require("Nothing was exported. ZooKeeper has no tenants, so " + exposure
-                        + ". Give these znodes other ACLs first"));
+    private void checkTenants(OfflineTree tree, List<String> refusals) {
+        var exposure = TenantExposure.withoutTenants(tree);
+        if (exposure.isPresent() && !openData.isGiven()) {
+            refusals.add(OpenDataOption.refusal(
+                    "ZooKeeper has no tenants, so " + exposure.get() + ". Give these znodes other ACLs first"));
+            return;
+        }
         List<String> paths = tree.tenants().all().stream().map(Tenant::path).toList();
         if (!paths.isEmpty()) {
             warn(List.of("Warning: ZooKeeper has no tenants. There, only ACLs protect " + String.join(", ", paths)

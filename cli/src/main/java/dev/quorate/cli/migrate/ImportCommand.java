@@ -216,8 +216,10 @@ public final class ImportCommand extends CliCommand {
         Map<String, String> lines = zooKeeperConfig == null ? null : ZooKeeperConfig.read(zooKeeperConfig);
         LoginRequirement ofMember = LoginRequirement.ofSchemes(member.requiredSchemes());
         if (lines == null && ofMember == LoginRequirement.NONE) {
-            openData.require("Nothing was imported. The new member may admit clients without a login, and ZooKeeper's"
-                    + " data does not show whether it refuses them. Name its zoo.cfg with --zookeeper-config");
+            openData.require(
+                    "Nothing was imported. ZooKeeper's data does not show whether ZooKeeper requires a login,"
+                            + " and the new member may admit clients without one. Name ZooKeeper's zoo.cfg with"
+                            + " --zookeeper-config, or require a login in the member's zoo.cfg and name that file with --config");
         } else if (lines != null && LoginRequirement.ofZooCfg(lines).exceeds(ofMember)) {
             openData.require("Nothing was imported. " + LoginRequirement.OF_ZOOKEEPER + ", but the new member may admit"
                     + " them. Require the login in its zoo.cfg, and name that file with --config");

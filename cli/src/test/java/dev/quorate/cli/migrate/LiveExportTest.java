@@ -116,6 +116,7 @@ class LiveExportTest {
                 assertThat(cli.fails(ExitCode.CONFLICT, line("export", source, "--to", target, "--yes")))
                         .contains("1 TTL znode", "children", "--zookeeper-config", "--allow-ttl-loss")
                         .doesNotContain("Fencing");
+                assertThat(target).doesNotExist();
             }
             assertThat(quorate.status(1).migration().phase()).isEqualTo(MigrationStatus.Phase.NONE);
             String[] withConfig = line("export", backup, "--to", target, "--zookeeper-config", config);
@@ -135,6 +136,21 @@ class LiveExportTest {
             assertThat(cli.ok(line("export", "--live", "--to", folder.resolve("accepted"), "-y", "--allow-ttl-loss"))
                             .err())
                     .contains("-Dzookeeper.extendedTypesEnabled=true", "children");
+        }
+    }
+
+    @Test
+    void oneRefusalNamesEveryOptionThatIsNeeded() throws Exception {
+        try (var quorate = new InProcessEnsemble(folder.resolve("quorate"), 1, "extendedTypesEnabled=true")) {
+            Cli cli = quorate.cli();
+            cli.ok("create", "/jobs", "--ttl", "1h");
+            cli.ok("tenant", "shop", "--path", "/shop");
+            Path target = folder.resolve("target");
+
+            assertThat(cli.fails(ExitCode.CONFLICT, line("export", "--live", "--to", target, "--yes")))
+                    .contains("--allow-ttl-loss", "--allow-open-data");
+            assertThat(cli.fails(ExitCode.CONFLICT, line("export", "--live", "--to", target, "--allow-open-data")))
+                    .contains("--allow-ttl-loss");
         }
     }
 

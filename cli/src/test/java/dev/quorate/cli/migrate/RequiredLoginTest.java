@@ -58,7 +58,7 @@ class RequiredLoginTest {
         Path open = config("open", "");
         for (String target : new String[] {"--config=" + open, "--data-dir=" + folder.resolve("open/data")}) {
             assertThat(new Cli().fails(ExitCode.CONFLICT, line("import", "--from", from, target, "--allow-problems")))
-                    .contains("login", "--zookeeper-config", "--allow-open-data");
+                    .contains("--zookeeper-config", "require a login", "--config", "--allow-open-data");
         }
         assertThat(folder.resolve("open/data")).doesNotExist();
 

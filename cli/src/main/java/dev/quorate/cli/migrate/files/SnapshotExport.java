@@ -89,8 +89,15 @@ public final class SnapshotExport {
     /** Fails now if {@link #writeTo} would refuse the directory, or could create no file in it. */
     public static void checkWritable(Path dataDir) throws IOException {
         checkEmpty(dataDir);
-        Path directory = Directories.create(Directories.create(dataDir).resolve(ServerFiles.SUBDIRECTORY));
-        Files.delete(Files.createFile(directory.resolve(PARTIAL_FILE)));
+        Path directory = dataDir.resolve(ServerFiles.SUBDIRECTORY);
+        List<Path> missing =
+                Stream.of(directory, dataDir).filter(Files::notExists).toList();
+        Directories.create(dataDir);
+        Files.delete(Files.createFile(Directories.create(directory).resolve(PARTIAL_FILE)));
+        // The export may still be refused.
+        for (Path created : missing) {
+            Files.delete(created);
+        }
     }
 
     /** Fails if ZooKeeper would mix the snapshot with other files. */
