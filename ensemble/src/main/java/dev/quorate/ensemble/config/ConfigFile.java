@@ -53,6 +53,8 @@ public final class ConfigFile {
     private final Set<String> ignoredKeys = new TreeSet<>();
     /** The values of ZooKeeper's keys that are not declared settings, from the file or from a flag. */
     private final Map<String, String> undeclared = new TreeMap<>();
+    /** The spelling of each key that was written in another letter case, by the declared key. */
+    private final Map<String, String> correctedKeys = new TreeMap<>();
     /** The keys whose values the server has chosen. */
     private final Set<String> chosen = new TreeSet<>();
     /** Warnings that are also reported with the problems, because a misspelled key may be their cause. */
@@ -362,8 +364,16 @@ public final class ConfigFile {
 
     private void checkKey(String key) {
         var declared = inDeclaredCase(key);
+        var earlier = correctedKeys.get(declared);
         if (!lines.containsKey(declared)) {
             lines.put(declared, lines.remove(key));
+            correctedKeys.put(declared, key);
+        } else if (earlier != null) {
+            // Neither spelling is the exact one, so nothing says which line is meant.
+            if (!lines.getProperty(declared).equals(lines.remove(key))) {
+                problem(source(earlier) + " and " + source(key) + " give " + declared
+                        + " different values: remove one");
+            }
         } else if (!key.startsWith(SERVER_PREFIX) && !isRead(key)) {
             classify(key, lines.getProperty(key), source(key), lines::getProperty);
         }

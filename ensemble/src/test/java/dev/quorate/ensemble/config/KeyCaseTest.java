@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import java.util.Properties;
@@ -35,6 +36,15 @@ class KeyCaseTest {
         var file = read(Map.of(CRL, "/right.crl", "quorate.ssl.CRLFile", "/forgotten.crl"), Map.of());
         assertThat(file.lines()).containsEntry(CRL, "/right.crl");
         assertThat(file.warnings()).singleElement().asString().contains("quorate.ssl.CRLFile has no effect");
+    }
+
+    @Test
+    void twoWrongSpellingsMustAgree() throws Exception {
+        read(Map.of("quorate.ssl.crlfile", "/a.crl", "quorate.ssl.CRLFile", "/a.crl"), Map.of())
+                .throwProblems();
+        var file = read(Map.of("quorate.ssl.crlfile", "/a.crl", "quorate.ssl.CRLFile", "/b.crl"), Map.of());
+        assertThatThrownBy(file::throwProblems)
+                .hasMessageContainingAll("quorate.ssl.crlfile", "quorate.ssl.CRLFile", CRL);
     }
 
     /** The last one is ZooKeeper's, which ignores it too. */
