@@ -88,7 +88,7 @@ final class ModelApi implements ClusterApi {
         }
     }
 
-    private static int id(String name) {
+    static int id(String name) {
         return Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
     }
 

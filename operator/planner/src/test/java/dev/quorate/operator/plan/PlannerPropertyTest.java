@@ -90,7 +90,13 @@ class PlannerPropertyTest {
             int lag = random.nextInt(4) > 0 ? 0 : lag(random, observedStates.size());
             ObservedState observed =
                     observedStates.stream().skip(lag).findFirst().orElseThrow();
-            new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed, random);
+            Step step = planWithRefusals(observed, random);
+            if (step instanceof Step.StartMembers start && isIntact(cluster) && random.nextBoolean()) {
+                // Deleted since the plan. Kubernetes takes a moment to remove even a PVC that no Pod uses.
+                Optional.ofNullable(cluster.pvcs.get(ModelApi.id(start.starts().getFirst().pvc())))
+                        .ifPresent(ModelPvc::terminate);
+            }
+            new ModelActuator(cluster).perform(step, observed, random);
         }
         cluster.nodesReturn();
 
@@ -102,12 +108,15 @@ class PlannerPropertyTest {
         assertThat(cluster.pods.values()).extracting(member -> member.node).doesNotHaveDuplicates();
     }
 
+    private static boolean isIntact(ClusterModel cluster) {
+        return cluster.voters.stream()
+                .allMatch(voter -> cluster.pvcs.containsKey(voter)
+                        && !cluster.pvcs.get(voter).terminating());
+    }
+
     /** At most one member is without its data at a time, so the quorum can always come back. */
     private static void injectReplacementFault(ClusterModel cluster, Random random) {
         int id = List.copyOf(cluster.voters).get(random.nextInt(3));
-        boolean intact = cluster.voters.stream()
-                .allMatch(voter -> cluster.pvcs.containsKey(voter)
-                        && !cluster.pvcs.get(voter).terminating());
         int fault = random.nextInt(30);
         switch (fault) {
             case 0, 1 -> cluster.replace.add(id);
@@ -116,7 +125,7 @@ class PlannerPropertyTest {
             case 4 -> cluster.nodeFails(random.nextInt(3));
             case 5, 6 -> cluster.nodesReturn();
             case 7, 8, 9 -> {
-                if (intact && cluster.pods.size() == 3) {
+                if (isIntact(cluster) && cluster.pods.size() == 3) {
                     if (fault == 7) {
                         cluster.deletePod(id);
                     }
