@@ -44,8 +44,8 @@ public final class JaasFiles {
         try {
             Class.forName(module.getLoginModuleName(), false, JaasFiles.class.getClassLoader());
         } catch (ClassNotFoundException missing) {
-            if (module.getControlFlag() == LoginModuleControlFlag.REQUIRED
-                    || module.getControlFlag() == LoginModuleControlFlag.REQUISITE) {
+            if (module.getControlFlag().equals(LoginModuleControlFlag.REQUIRED)
+                    || module.getControlFlag().equals(LoginModuleControlFlag.REQUISITE)) {
                 throw new IOException("the login module " + module.getLoginModuleName() + " is not supported", missing);
             }
         }
