@@ -27,10 +27,10 @@ final class RestorePlacement {
     /** The old members are gone when that member starts, so its terms concern only other Pods. */
     static @Nullable Affinity affinity(ResourceNames names, EnsembleSpec spec, int id) {
         PodTemplate template = spec.podTemplate();
-        Affinity wanted = template == null ? null : template.affinity();
-        if (wanted == null) {
+        if (template == null || template.affinity() == null) {
             return null;
         }
+        Affinity wanted = template.affinity();
         var labels = new HashMap<>(CommonMetadata.of(spec).labels());
         labels.putAll(Objects.requireNonNullElse(template.labels(), Map.of()));
         labels.putAll(Labels.common(names));
