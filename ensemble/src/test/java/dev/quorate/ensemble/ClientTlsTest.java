@@ -167,9 +167,9 @@ class ClientTlsTest {
     }
 
     private static boolean clientHandshakesFail(RunningMember member) throws Exception {
-        return Objects.requireNonNull(AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class)
+        return AdminJson.readResponse(member.get("/v1/status"), MemberStatus.class)
                 .tls()
-                .clientHandshakesFail());
+                .clientHandshakesFail();
     }
 
     @Test
