@@ -13,6 +13,8 @@ public final class Main {
     private static final int EXIT_USAGE = 2;
     private static final int EXIT_FAILED = 12;
 
+    private static volatile int exitCode;
+
     private Main() {}
 
     /** Takes no arguments. See {@link Settings#fromEnvironment} and {@link LogSettings#fromEnvironment}. */
@@ -33,16 +35,27 @@ public final class Main {
                             .withHttpClientFactory(new PingingHttpClientFactory())
                             .build(),
                     settings);
-            Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close, "shutdown"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(supervisor), "shutdown"));
             supervisor.run();
         } catch (IllegalArgumentException e) {
             log().error("{}", e.getMessage());
-            System.exit(EXIT_USAGE);
-        } catch (RuntimeException e) {
+            exit(EXIT_USAGE);
+        } catch (RuntimeException | Error e) {
             // Kubernetes restarts the container with back-off.
             log().error("Failed to start: {}", e.getMessage(), e);
-            System.exit(EXIT_FAILED);
+            exit(EXIT_FAILED);
         }
+    }
+
+    private static void exit(int code) {
+        exitCode = code;
+        System.exit(code);
+    }
+
+    /** After SIGTERM the JVM would exit with 143, which Kubernetes shows as an error. */
+    private static void shutDown(Supervisor supervisor) {
+        supervisor.close();
+        Runtime.getRuntime().halt(exitCode);
     }
 
     private static void configureLogging() {
@@ -51,7 +64,7 @@ public final class Main {
         } catch (IllegalArgumentException e) {
             LogSettings.DEFAULT.apply();
             log().error("{}", e.getMessage());
-            System.exit(EXIT_USAGE);
+            exit(EXIT_USAGE);
         }
     }
 

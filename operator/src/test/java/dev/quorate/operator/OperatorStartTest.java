@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class OperatorStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration PROCESS_LIMIT = Duration.ofMinutes(2);
     private static final Settings SETTINGS = Settings.forNamespaces("default");
     private static final Settings WITH_LEASE = new Settings(
             SETTINGS.namespaces(),
@@ -92,6 +94,48 @@ class OperatorStartTest {
         client.close();
         api.stop(0);
         threads.shutdownNow();
+    }
+
+    /** Kubernetes shows a Pod as failed if its container exits with another code. */
+    @Test
+    void processExitsWithZeroOnlyWhenItIsStopped() throws Exception {
+        overloaded = true;
+        Process stopped = startProcess();
+        try {
+            await().atMost(PROCESS_LIMIT).until(() -> refusedCalls.get() > 0);
+            stopped.destroy();
+            assertThat(stopped.onExit()).succeedsWithin(PROCESS_LIMIT);
+            assertThat(stopped.exitValue()).isZero();
+        } finally {
+            stopped.destroyForcibly();
+        }
+
+        overloaded = false;
+        forbidden = "/";
+        Process refused = startProcess();
+        try {
+            assertThat(refused.onExit()).succeedsWithin(PROCESS_LIMIT);
+            assertThat(refused.exitValue()).isEqualTo(12);
+        } finally {
+            refused.destroyForcibly();
+        }
+    }
+
+    private Process startProcess() throws IOException {
+        var command = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dkubernetes.master=" + client.getMasterUrl(),
+                        "-Dkubernetes.auth.tryKubeConfig=false",
+                        "-Dkubernetes.auth.tryServiceAccount=false",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        command.environment().clear();
+        command.environment().put("QUORATE_HTTP", "127.0.0.1:0");
+        return command.start();
     }
 
     private void respond(HttpExchange exchange) throws IOException {
