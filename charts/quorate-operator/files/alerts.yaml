@@ -12,6 +12,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateunavailable
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is not serving clients
           description: There is no quorum, no member Pod is Ready, or no member responds to the operator. Run kubectl describe ens {{ $labels.ensemble }} to see which.
       - alert: QuorateNoQuorum
@@ -22,6 +23,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratenoquorum
           summary: No member of Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is in a quorum
           description: The members report this themselves, independently of the operator. Run kubectl describe ens {{ $labels.quorate_dev_ensemble }} to see what is needed to restore the quorum.
       - alert: QuorateOperatorAway
@@ -34,6 +36,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateoperatoraway
           summary: No replica of the Quorate operator is reconciling, or none is being scraped
           description: Running members keep serving, but lost members are not restarted and spec changes are not applied. Check the operator's Deployment, its Lease and its scrape target.
       - alert: QuorateDegraded
@@ -42,6 +45,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratedegraded
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is degraded
           description: Something is broken or a member is missing. The Ensemble's Degraded condition gives the cause and the next step.
       - alert: QuorateNotReady
@@ -52,6 +56,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratenotready
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is not ready or does not match its spec
           description: Check the Ensemble's Ready condition to see what it is waiting for.
       - alert: QuorateStepFails
@@ -60,6 +65,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratestepfails
           summary: The API server is rejecting the operator's requests for the rule {{ $labels.rule }}
           description: The usual causes are a quota, an admission policy or a missing permission. Check the Ensemble's events for the API server's response.
       - alert: QuorateReconcileFails
@@ -68,6 +74,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratereconcilefails
           summary: The operator {{ $labels.namespace }}/{{ $labels.pod }} keeps failing to reconcile
           description: The API server is unreachable or rejects the operator. Running members keep serving, but lost members are not restarted. Check the operator's log.
       - alert: QuorateStepStands
@@ -75,6 +82,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratestepstands
           summary: The operator has been stuck at rule {{ $labels.rule }} of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} for 15 minutes
           description: Check the Ensemble's Progressing condition to see what the operator is waiting for.
       - alert: QuorateNoSpareVoter
@@ -86,6 +94,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratenosparevoter
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} will lose its quorum if one more voter fails
           description: Only a bare majority of the voters is in sync. Bring back the missing voters before any maintenance.
       - alert: QuorateElectionsRepeat
@@ -93,6 +102,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateelectionsrepeat
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} has frequent leader elections
           description: Check for crashing members, stalled disks and packet loss.
       - alert: QuorateWritesRefused
@@ -101,6 +111,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratewritesrefused
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is rejecting writes because its disks are full
           description: No quorum of voters has free disk space. Raise spec.storage.size, or delete data that is not needed.
       - alert: QuorateDiskShort
@@ -109,6 +120,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratediskshort
           summary: Disk space is low on {{ $labels.namespace }}/{{ $labels.pod }}
           description: All members hold the same data, and they reject writes once no quorum has free space. Raise spec.storage.size.
       - alert: QuorateTreeNearLimit
@@ -119,6 +131,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratetreenearlimit
           summary: The tree of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is above 75% of its size limit
           description: At the limit, writes that grow the tree fail. Delete znodes, or raise spec.resources.limits.memory.
       - alert: QuorateTreeFull
@@ -129,6 +142,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratetreefull
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is rejecting writes because its tree is at the size limit
           description: Reads and deletes still work. Delete znodes, or raise spec.resources.limits.memory.
       - alert: QuorateClosedToClients
@@ -137,6 +151,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateclosedtoclients
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} refuses clients because of a migration
           description: An import from ZooKeeper has not committed, or the ensemble is fenced for an export.
       - alert: QuorateTreesDiffer
@@ -144,6 +159,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratetreesdiffer
           summary: Members of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} have different trees
           description: Clients may read wrong data. The status command names the members. Keep their files for a bug report.
       - alert: QuorateMemberExcluded
@@ -152,6 +168,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratememberexcluded
           summary: Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is excluded from the quorum
           description: Stop no other voter meanwhile. The status command gives the cause.
       - alert: QuorateMemberNotInSync
@@ -160,6 +177,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratemembernotinsync
           summary: Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is not in sync with a quorum
           description: Check that the members reach each other's peer port.
       - alert: QuorateUnusableFile
@@ -168,6 +186,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateunusablefile
           summary: Member {{ $labels.quorate_dev_member_id }} of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} cannot reload a secret or TLS file
           description: The status command names the file. Correct it before the member restarts.
       - alert: QuorateSlowLink
@@ -176,6 +195,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateslowlink
           summary: A link between members of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is slow or flapping
           description: kubectl quorate status names the two members. Check the network between their nodes.
       - alert: QuorateTwinMember
@@ -184,6 +204,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratetwinmember
           summary: A second process claims to be a member of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }}
           description: kubectl quorate status names its address. Stop it, or block its access to the peer ports.
       - alert: QuorateSeparateTrees
@@ -192,6 +213,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateseparatetrees
           summary: Member {{ $labels.instance }} and a server in its zoo.cfg have separate trees
           description: The member refuses clients. Run quorate status on that host for the next step.
       - alert: QuorateUnlistedServer
@@ -200,6 +222,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateunlistedserver
           summary: Member {{ $labels.instance }} reports an unlisted server that gets no data
           description: quorate status on that host names the server. Stop it, or add it to the ensemble.
       - alert: QuorateServerLinesNotApplied
@@ -208,6 +231,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateserverlinesnotapplied
           summary: The edited server lines of member {{ $labels.instance }} have not changed the membership
           description: Apply them with quorate members --config zoo.cfg, or undo the edit.
       - alert: QuorateAtLimit
@@ -215,6 +239,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateatlimit
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} refuses clients because of the limit {{ $labels.limit }}
           description: The member's log names the client. The status command gives the next step.
       - alert: QuorateNearLimit
@@ -223,6 +248,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratenearlimit
           summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} has used 75% of the limit {{ $labels.limit }}
           description: At the limit, clients are refused. The status command gives the next step.
       - alert: QuorateTenantAtLimit
@@ -230,6 +256,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratetenantatlimit
           summary: Tenant {{ $labels.tenant }} of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is at its limit on {{ $labels.limit }}
           description: Its requests are refused or delayed, and other tenants are unaffected. Reduce its use, or raise the limit.
       - alert: QuorateTenantNearLimit
@@ -238,6 +265,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratetenantnearlimit
           summary: Tenant {{ $labels.tenant }} of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} has used 75% of its limit on {{ $labels.limit }}
           description: At the limit, its requests are refused. Reduce its use, or raise the limit.
       - alert: QuorateMemberUnreachable
@@ -248,6 +276,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratememberunreachable
           summary: A member of ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} does not respond
           description: It has exited or hangs, or its admin port cannot be reached. The status command names it.
       - alert: QuorateWrongCluster
@@ -256,6 +285,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratewrongcluster
           summary: The members of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} hold the data of different ensembles
           description: A PVC is bound to the volume of another ensemble. The Degraded condition names it.
       - alert: QuorateMajorityOnOneNode
@@ -264,6 +294,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratemajorityononenode
           summary: One node has a majority of the voters of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }}
           description: The ensemble stops if that node fails. The Ensemble's status.problems names it.
       - alert: QuorateMajorityInOneZone
@@ -273,6 +304,7 @@ groups:
         labels:
           severity: info
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratemajorityinonezone
           summary: One zone has a majority of the voters of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }}
           description: The ensemble stops if that zone fails. A cluster with fewer than three zones cannot avoid this.
       - alert: QuorateTenantNamespaceUnreadable
@@ -281,6 +313,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratetenantnamespaceunreadable
           summary: The operator cannot read a namespace of the tenants of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }}
           description: Passwords of deleted tenants stay valid. The Ensemble's status.problems names the namespace.
       - alert: QuorateHeapShort
@@ -292,6 +325,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateheapshort
           summary: The heap of {{ $labels.namespace }}/{{ $labels.pod }} is nearly full
           description: All members hold the same data, and they exit when it no longer fits in the heap. Raise spec.resources.limits.memory, or delete data that is not needed.
       - alert: QuorateSlowDisk
@@ -300,6 +334,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quorateslowdisk
           summary: The mean fsync time on {{ $labels.namespace }}/{{ $labels.pod }} is above 100 ms
           description: Each write waits for a quorum of disks. Move the volumes to a faster StorageClass.
       - alert: QuorateCertificateExpiring
@@ -311,6 +346,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratecertificateexpiring
           summary: The {{ $labels.use }} certificate of {{ $labels.namespace }}/{{ $labels.pod }} or its CA expires within 7 days
           description: New connections fail once it has expired. Renew the certificate, or rotate the CA.
       - alert: QuorateCaOverlap
@@ -318,6 +354,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratecaoverlap
           summary: Clients of Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} must load a new CA before {{ $value | humanizeTimestamp }}
           description: A client that has only the old CA cannot connect afterward. Restart the TLS clients, also those of tenants, with the current ca.crt.
       - alert: QuorateCertificateReloadFailed
@@ -326,6 +363,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratecertificatereloadfailed
           summary: Member {{ $labels.namespace }}/{{ $labels.pod }} cannot load its new {{ $labels.use }} certificate files
           description: The member keeps its previous certificates. Its log names the file and the cause.
       - alert: QuorateBackupTooOld
@@ -336,6 +374,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratebackuptooold
           summary: The last good backup of {{ $labels.namespace }}/{{ $labels.ensemble }} is older than spec.backup.maxAgeHours
           description: Scheduled backups fail or do not start. kubectl get ensemblebackups shows the recent ones.
       - alert: QuorateBackupPruneFailed
@@ -344,6 +383,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoratebackupprunefailed
           summary: Old backups of {{ $labels.namespace }}/{{ $labels.ensemble }} are not deleted
           description: The storage keeps growing. The Pruned condition of the newest EnsembleBackup gives the cause.
       - alert: QuorateRolloutHalted
@@ -352,5 +392,6 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/operate/runbooks.md#quoraterollouthalted
           summary: EnsembleRollout {{ $labels.rollout }} is halted
           description: An ensemble failed a check or a wave is empty, and no update starts. The Stalled condition names it.

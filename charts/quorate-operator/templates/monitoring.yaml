@@ -152,7 +152,9 @@ spec:
   {{- $_ := set $rule "for" . }}
   {{- end }}
   {{- with $docsUrl }}
-  {{- $_ := set $rule.annotations "runbook_url" (printf "%s/operate/runbooks.md#%s" (trimSuffix "/" .) (lower $rule.alert)) }}
+  {{- $_ := set $rule.annotations "runbook_url" (print (trimSuffix "/" .) (trimPrefix "docs" $rule.annotations.runbook_url)) }}
+  {{- else }}
+  {{- $_ := unset $rule.annotations "runbook_url" }}
   {{- end }}
   {{- if dig "enabled" true $change }}
   {{- $rules = append $rules $rule }}

@@ -38,14 +38,14 @@ class AlertsTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Path RUNBOOKS = Path.of("..", "docs", "operate", "runbooks.md");
 
-    /** The alerts of 0.8.0, without their prefix. Installed copies link to these headings even if an alert is removed. */
+    /** The alerts of 0.9.0, without their prefix. Installed copies link to these headings even if an alert is removed. */
     private static final String RELEASED_ALERTS = """
-            AtLimit BackupPruneFailed BackupTooOld CertificateExpiring CertificateReloadFailed ClosedToClients
+            AtLimit BackupPruneFailed BackupTooOld CaOverlap CertificateExpiring CertificateReloadFailed ClosedToClients
             Degraded DiskShort ElectionsRepeat HeapShort MajorityInOneZone MajorityOnOneNode MemberExcluded
             MemberNotInSync MemberUnreachable NearLimit NoQuorum NoSpareVoter NotReady OperatorAway ReconcileFails
             RolloutHalted SeparateTrees ServerLinesNotApplied SlowDisk SlowLink StepFails StepStands TenantAtLimit
             TenantNamespaceUnreadable TenantNearLimit TreeFull TreeNearLimit TreesDiffer TwinMember Unavailable
-            WritesRefused WrongCluster
+            UnlistedServer WritesRefused WrongCluster
             """;
 
     private static final Set<String> KEYWORDS = Set.of("and", "sum", "max", "min", "unless", "absent");
@@ -108,7 +108,8 @@ class AlertsTest {
         } else {
             assumeThat(onPath("promtool")).as(requirement).isTrue();
         }
-        Files.writeString(folder.resolve("alerts.yaml"), rules);
+        // Another test checks the links.
+        Files.writeString(folder.resolve("alerts.yaml"), rules.replaceAll(" +runbook_url: .*\n", ""));
         Files.writeString(folder.resolve("alerts_test.yaml"), tests);
         var promtool = new ProcessBuilder("promtool", "test", "rules", "alerts_test.yaml")
                 .directory(folder.toFile())
