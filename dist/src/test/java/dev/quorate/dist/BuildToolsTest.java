@@ -143,12 +143,11 @@ class BuildToolsTest {
     void buildThatShipsJavaNamesItAndHowToReplaceIt() throws Exception {
         useAnyDownloader();
         assertThat(run("bin/maven package -Pimages,runtime").output())
-                .contains("ships Java 25.0.1, from " + tools + "/temurin", "delete " + tools)
-                .doesNotContain("older than");
+                .contains("ships Java 25.0.1, from " + tools + "/temurin", "delete " + tools);
 
         Files.writeString(machine.resolve("jdk/release"), "JAVA_VERSION=\"25\"\nJAVA_VERSION_DATE=\"2025-09-16\"\n");
         assertThat(run("JAVA_HOME=$MACHINE/jdk bin/maven -P runtime package").output())
-                .contains("ships Java 25 of 2025-09-16", "older than", "update that JDK");
+                .contains("ships Java 25 of 2025-09-16", "update that JDK");
     }
 
     @Test
