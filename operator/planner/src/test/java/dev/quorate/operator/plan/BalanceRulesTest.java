@@ -34,7 +34,10 @@ class BalanceRulesTest {
     private final ClusterModel cluster = start("i:1");
 
     private static ClusterModel start(String image) {
-        var cluster = new ClusterModel(3, new Owner("zk", "first"));
+        return start(new ClusterModel(3, new Owner("zk", "first")), image);
+    }
+
+    private static ClusterModel start(ClusterModel cluster, String image) {
         cluster.spec = Specs.withImage(cluster.spec, image);
         cluster.zones.putAll(ZONES);
         cluster.reconcile();
@@ -263,7 +266,7 @@ class BalanceRulesTest {
     }
 
     private static void play(Random random, LongAdder moves) {
-        ClusterModel cluster = start("i:1");
+        ClusterModel cluster = start(ClusterModel.of(3, random), "i:1");
         prefer(cluster, "c", "b");
         Deque<ObservedState> views = new ArrayDeque<>();
         long lastMoveMs = Long.MIN_VALUE / 2;

@@ -123,7 +123,7 @@ final class ClusterModel {
     Defaults newDefaults = Defaults.NONE;
 
     /** The Ensemble as each observation has seen it. */
-    private final Map<ObservedState, Ensemble> ensembles = new IdentityHashMap<>();
+    private final IdentityHashMap<ObservedState, Ensemble> ensembles = new IdentityHashMap<>();
 
     AccessPolicy policy = AccessPolicy.NONE;
 
@@ -195,7 +195,7 @@ final class ClusterModel {
     }
 
     void drawDefaults(RandomGenerator random) {
-        newDefaults = Defaults.values()[random.nextInt(Defaults.values().length)];
+        newDefaults = List.of(Defaults.values()).get(random.nextInt(Defaults.values().length));
     }
 
     /** Returns an ensemble that an earlier operator has started on {@link #OLD}. */

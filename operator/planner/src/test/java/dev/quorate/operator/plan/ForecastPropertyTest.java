@@ -70,7 +70,7 @@ class ForecastPropertyTest {
 
     private static void play(long seed) {
         var random = new SplittableRandom(seed);
-        ClusterModel cluster = ForecastTest.running(random.nextInt(1, 6));
+        ClusterModel cluster = ForecastTest.running(ClusterModel.of(random.nextInt(1, 6), random));
         // A forecast assumes a node for each new Pod. Shared nodes would decide which new member votes.
         cluster.nodeCount = 40;
         EnsembleSpec initial = cluster.spec;

@@ -29,8 +29,12 @@ class ForecastTest {
 
     /** Returns a settled ensemble at feature level 2, whose tree has half its size limit. */
     static ClusterModel running(int replicas) {
-        var cluster = new ClusterModel(replicas, new Owner("zk", "cr"));
-        cluster.spec = SpecChange.set(Specs.spec(replicas, ClusterModel.LATER), "storage/className", "slow");
+        return running(new ClusterModel(replicas, new Owner("zk", "cr")));
+    }
+
+    static ClusterModel running(ClusterModel cluster) {
+        cluster.spec =
+                SpecChange.set(Specs.spec(cluster.spec.replicas(), ClusterModel.LATER), "storage/className", "slow");
         cluster.level = 2;
         cluster.treePercent = 50;
         cluster.tls.put(new SecretBuilder()

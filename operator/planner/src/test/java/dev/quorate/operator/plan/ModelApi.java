@@ -190,7 +190,9 @@ final class ModelApi implements ClusterApi {
 
     private void start(int id, Pod pod) {
         ModelPvc pvc = cluster.pvcs.get(id);
-        check(pvc != null && pvc.uid.equals(DesiredState.pvcUid(pod)), "Member " + id + " is started without its PVC");
+        if (pvc == null || !pvc.uid.equals(DesiredState.pvcUid(pod))) {
+            throw new AssertionError("Member " + id + " is started without its PVC");
+        }
         check(!pvc.terminating(), "Member " + id + " is started on a terminating PVC");
         check(!pvc.removed(), "Member " + id + " is started on a PVC that is marked as removed");
         check(pvc.processNode == null, "Member " + id + " is started while its old process runs");
@@ -252,7 +254,7 @@ final class ModelApi implements ClusterApi {
         require(live != null, Codes.NOT_FOUND);
         require(
                 Objects.equals(
-                        live.getMetadata().getResourceVersion(),
+                        Objects.requireNonNull(live).getMetadata().getResourceVersion(),
                         object.getMetadata().getResourceVersion()),
                 Codes.CONFLICT);
         return live;

@@ -21,7 +21,8 @@ record ModelMembers(ClusterModel cluster) implements MemberApi {
 
     private ClusterModel.Member reach(Contact contact) {
         ClusterModel.Member member = cluster.pods.get(contact.id());
-        if (!cluster.runs(contact.id())
+        if (member == null
+                || !cluster.runs(contact.id())
                 || !member.uid.equals(contact.podUid())
                 || cluster.observer.isUnreadable(contact.id())) {
             throw new StaleViewException("No response");

@@ -140,7 +140,7 @@ final class ModelPvc {
     }
 
     String size() {
-        return object.getSpec().getResources().getRequests().get("storage").toString();
+        return String.valueOf(object.getSpec().getResources().getRequests().get("storage"));
     }
 
     @Nullable
@@ -218,7 +218,7 @@ final class ModelPvc {
     }
 
     private String capacity() {
-        return object.getStatus().getCapacity().get("storage").toString();
+        return String.valueOf(object.getStatus().getCapacity().get("storage"));
     }
 
     private void provision(String capacity, List<PersistentVolumeClaimCondition> conditions) {

@@ -200,7 +200,9 @@ final class ModelRestore {
                 !job.hasFailed()
                         || !Objects.equals(jobsRequest, cluster.spec.restore())
                         || job.pvc().filter(ModelPvc::terminating).isPresent()
-                        || !jobsRequest.replacesClusterId().equals(cluster.bootstrapped),
+                        || !Objects.requireNonNull(jobsRequest)
+                                .replacesClusterId()
+                                .equals(cluster.bootstrapped),
                 "The failed Job is deleted before its request is withdrawn");
         job.delete();
     }
@@ -304,7 +306,10 @@ final class ModelRestore {
             checkAsked();
             check(
                     pvc.identity().clusterId().equals(pvc.diskOf)
-                            && cluster.spec.restore().fromBackup().file().equals(pvc.backup),
+                            && Objects.requireNonNull(cluster.spec.restore())
+                                    .fromBackup()
+                                    .file()
+                                    .equals(pvc.backup),
                     "The switch begins without the verified backup");
         } else if (pvc.staged() && !next.containsKey(Labels.REMOVED)) {
             check(

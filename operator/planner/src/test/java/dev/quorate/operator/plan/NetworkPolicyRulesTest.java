@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -162,9 +163,9 @@ class NetworkPolicyRulesTest {
 
     private String access() {
         ObservedState observed = cluster.observe();
-        return StatusWriter.status(observed, Planner.plan(observed), Optional.empty(), null, 1, Instant.EPOCH, null)
-                .access()
-                .clients();
+        var status =
+                StatusWriter.status(observed, Planner.plan(observed), Optional.empty(), null, 1, Instant.EPOCH, null);
+        return Objects.requireNonNull(status.access()).clients();
     }
 
     /** Returns the ports of the members that the source reaches. */

@@ -93,7 +93,8 @@ class PlannerPropertyTest {
             Step step = planWithRefusals(observed, random);
             if (step instanceof Step.StartMembers start && isIntact(cluster) && random.nextBoolean()) {
                 // Deleted since the plan. Kubernetes takes a moment to remove even a PVC that no Pod uses.
-                Optional.ofNullable(cluster.pvcs.get(ModelApi.id(start.starts().getFirst().pvc())))
+                Optional.ofNullable(cluster.pvcs.get(
+                                ModelApi.id(start.starts().getFirst().pvc())))
                         .ifPresent(ModelPvc::terminate);
             }
             new ModelActuator(cluster).perform(step, observed, random);

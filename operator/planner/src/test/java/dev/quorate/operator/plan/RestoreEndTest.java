@@ -1,9 +1,8 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.crds.PodTemplateBuilder;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crds.PodTemplateBuilder;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.RestoreSpec;
 import dev.quorate.crds.StorageSpec;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -176,7 +176,8 @@ class RestorePropertyTest {
             case 1, 2 -> spec.paused(random.nextBoolean());
             case 3 -> spec.resources(new ResourceSpec(Map.of("cpu", 50 + random.nextInt(3) + "m"), null));
             default ->
-                spec.storage(StorageSpec.of("1Gi", null, ClaimPolicy.values()[random.nextInt(2)])
+                spec.storage(StorageSpec.of(
+                                "1Gi", null, List.of(ClaimPolicy.values()).get(random.nextInt(2)))
                         .withLog(storage.log()));
         }
         cluster.spec = spec.build();

@@ -38,7 +38,8 @@ class TlsPropertyTest {
     }
 
     private void play(Random random) {
-        ClusterModel cluster = TlsRulesTest.running(random.nextInt(4) == 0 ? 1 : 3, tls(random));
+        ClusterModel cluster =
+                TlsRulesTest.running(ClusterModel.of(random.nextInt(4) == 0 ? 1 : 3, random), tls(random));
         cluster.spec = cluster.spec.toBuilder().tls(tls(random)).build();
         var actuator = new ModelActuator(cluster);
         for (int round = 0; round < ROUNDS; round++) {
@@ -47,7 +48,7 @@ class TlsPropertyTest {
             if (Diagnosis.of(observed).isEmpty()) {
                 assertThat(cluster.tls.modesOfMembers())
                         .as("TLS modes while no problem keeps the Ensemble from being Ready")
-                        .containsOnly(TlsModes.of(cluster.spec.tls()));
+                        .containsOnly(wantedModes(cluster));
             }
             injectFault(cluster, random);
             if (random.nextInt(10) > 0) {
@@ -57,6 +58,10 @@ class TlsPropertyTest {
             cluster.tls.modes().forEach(modes -> reached.add(modes.peers()));
         }
         converge(cluster);
+    }
+
+    private static TlsModes wantedModes(ClusterModel cluster) {
+        return TlsModes.of(cluster.newDefaults.applyTo(cluster.spec).tls());
     }
 
     private static void injectFault(ClusterModel cluster, Random random) {
@@ -90,7 +95,9 @@ class TlsPropertyTest {
 
     private static @Nullable TlsSpec tls(Random random) {
         return switch (random.nextInt(5)) {
-            case 0, 1 -> null;
+            case 0 -> null;
+            // Under a new Ensemble's defaults, only this switches TLS off.
+            case 1 -> TlsRulesTest.tls("{peers: Disabled, admin: Disabled, clients: Disabled}");
             case 2, 3 -> TlsRulesTest.tls("{caOverlapSeconds: 0}");
             default ->
                 TlsRulesTest.tls("{peers: %s, admin: %s, clients: %s, caOverlapSeconds: 5}"
@@ -118,9 +125,9 @@ class TlsPropertyTest {
             cluster.settle();
             last = actuator.round();
         }
-        assertThat(cluster.tls.modes()).containsExactly(TlsModes.of(cluster.spec.tls()));
+        assertThat(cluster.tls.modes()).containsExactly(wantedModes(cluster));
         assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
-        if (TlsModes.of(cluster.spec.tls()).usesTls()) {
+        if (wantedModes(cluster).usesTls()) {
             assertThat(cluster.tls.mounted().authorities()).hasSize(1);
             assertThat(cluster.serving()).allMatch(id -> cluster.tls.loaded(id).equals(cluster.tls.mounted()));
         }

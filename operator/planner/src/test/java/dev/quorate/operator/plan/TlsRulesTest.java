@@ -49,7 +49,10 @@ class TlsRulesTest {
     }
 
     static ClusterModel running(int replicas, @Nullable TlsSpec tls) {
-        var cluster = new ClusterModel(replicas, new Owner("zk", "first"));
+        return running(new ClusterModel(replicas, new Owner("zk", "first")), tls);
+    }
+
+    static ClusterModel running(ClusterModel cluster, @Nullable TlsSpec tls) {
         cluster.spec = cluster.spec.toBuilder()
                 .image(ClusterModel.LATER)
                 .levelSettleSeconds(0)
