@@ -33,6 +33,13 @@ test('the jobs that were done come back only on request', async ({ page, writabl
   await expect(page.getByText('Restored 6 znodes')).toBeVisible();
 });
 
+test('a slow delete says how to leave out its start', async ({ page, writable }) => {
+  await open(page, writable, '/history/paused?kind=deletes');
+  await preview(page, /and 1 znode below it/);
+  await expect(page.getByRole('dialog')).toContainText('To leave out the first deletes, run quorate backup --at');
+  await expect(page.getByText('counter step', { exact: true })).toBeVisible();
+});
+
 test('the steps of a counter are announced, and bury no rows', async ({ page, writable }) => {
   await open(page, writable, '/history/accidents/numbered');
   await expect(page.getByText('12,003 changes')).toBeVisible();

@@ -66,6 +66,7 @@ final class HistoryCalls {
             @Nullable Side before,
             @Nullable Side after,
             boolean cut,
+            boolean slow,
             @Nullable Earlier earlier,
             @Nullable String otherSession) {}
 
@@ -187,6 +188,7 @@ final class HistoryCalls {
                 sideOrNull(change.before()),
                 sideOrNull(change.after()),
                 change.cut(),
+                change.isSlow(),
                 earlier == null
                         ? null
                         : new Earlier(

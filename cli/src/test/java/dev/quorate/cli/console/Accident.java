@@ -39,13 +39,15 @@ final class Accident {
     enum Course {
         STEADY,
         SHORT_PAUSES,
+        /** Steady, after the same session has finished jobs. */
+        DRAINED_QUEUE,
         /** The log cannot show that the parts of these belong together. */
         LONG_PAUSE,
         RACING_PRODUCER,
         STOPS_MIDWAY;
 
         boolean isOneChange() {
-            return this == STEADY || this == SHORT_PAUSES;
+            return this == STEADY || this == SHORT_PAUSES || this == DRAINED_QUEUE;
         }
     }
 
@@ -86,9 +88,21 @@ final class Accident {
         return lastJob;
     }
 
-    private void consume() throws Exception {
+    private void consume(long workMs) throws Exception {
         tree.delete(culprit, List.of(tree.children(queue).getFirst()));
-        clock.pause(200);
+        clock.pause(workMs);
+    }
+
+    /** Finishes some or all of the jobs, without a producer. */
+    private void drain() throws Exception {
+        int workMs = any(List.of(1, 40, 300));
+        int jobs = tree.children(queue).size();
+        for (int i = jobs - random.nextInt(jobs - 2); i > 0; i--) {
+            consume(workMs);
+        }
+        if (workMs == 1 || (workMs == 40 && tree.children(queue).isEmpty())) {
+            clock.pause(8_000); // the pace alone does not tell these from a recursive delete
+        }
     }
 
     /** Another session writes somewhere, perhaps to a znode that is about to be deleted. It spares the common ancestor. */
@@ -105,17 +119,15 @@ final class Accident {
     /** Ends the culprit's session. */
     void deleteRecursively() throws Exception {
         course = any(List.of(Course.values()));
-        target = course == Course.RACING_PRODUCER
+        target = course == Course.RACING_PRODUCER || course == Course.DRAINED_QUEUE
                 ? any(List.of(app, app + "/q"))
                 : any(List.of(app, app + "/q", app + "/config"));
-        boolean drains = course == Course.STEADY && target.endsWith("/q") && random.nextBoolean();
+        boolean drains = course == Course.DRAINED_QUEUE;
         if (drains) {
-            for (int i = 3 + random.nextInt(3); i > 0; i--) {
-                consume();
-            }
+            drain();
         } else if (course.isOneChange()) {
             for (int i = random.nextInt(15); i > 0; i--) {
-                consume();
+                consume(200);
                 produce();
             }
         }
@@ -149,9 +161,12 @@ final class Accident {
             if (course == Course.RACING_PRODUCER && remaining.contains(queue) && random.nextInt(3) == 0) {
                 remaining.add(remaining.indexOf(queue), produce());
             } else if (course == Course.SHORT_PAUSES && (done == turn || (done > turn && random.nextInt(8) == 0))) {
-                clock.pause(any(List.of(500, 4_000, 55_000)));
+                // A pause between the deletes of a job and of its queue splits the row, as a long one does.
+                boolean inQueue = remaining.contains(queue)
+                        && lost.keySet().stream().anyMatch(path -> ModelTree.isIn(queue, path));
+                clock.pause(inQueue ? 1 : any(List.of(500, 4_000, 55_000)));
             } else if (course == Course.LONG_PAUSE && done == turn) {
-                clock.pause(90_000);
+                clock.pause(any(List.of(4_000, 90_000)));
             } else if (course == Course.STOPS_MIDWAY && done == turn) {
                 return;
             }

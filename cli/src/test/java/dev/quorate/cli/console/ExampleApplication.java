@@ -124,7 +124,7 @@ final class ExampleApplication implements AutoCloseable {
         client.create("/markup/" + MARKUP + "/_c_1-lock-", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
     }
 
-    /** Deletes a subtree, a parent that has had 6,000 children, and a queue that its consumer has used. */
+    /** Deletes a subtree, a parent that has had 6,000 children, a subtree with a pause, and a queue that its consumer has used. */
     void writeAccidents() throws KeeperException, InterruptedException {
         ZooKeeper client = connect("worker");
         for (String path : List.of("db/k1", "db/k2", "web/k1", "web/k2")) {
@@ -144,6 +144,12 @@ final class ExampleApplication implements AutoCloseable {
         ZooKeeper cleaner = connect("cleaner");
         cleaner.sync("/");
         ZKUtil.deleteRecursive(cleaner, "/accidents/numbered");
+
+        createZnode(client, "/paused/lock/owner", new byte[0]);
+        client.delete("/paused/lock/owner", -1);
+        cleaner.delete("/paused/lock", -1);
+        Thread.sleep(600);
+        cleaner.delete("/paused", -1);
 
         ZooKeeper consumer = connect("consumer");
         createZnode(client, "/accidents/queue", new byte[0]);

@@ -156,6 +156,7 @@ export type Change = {
   before: Side | null;
   after: Side | null;
   cut: boolean;
+  slow: boolean;
   earlier: Earlier | null;
   otherSession: string | null;
 };

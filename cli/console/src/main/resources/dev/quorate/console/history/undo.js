@@ -18,10 +18,6 @@ import { writesTable } from './writes.js';
 /** @type {Partial<Record<Change['kind'], string>>} */
 const PARTS = { SET_DATA: 'data', SET_ACL: 'ACL' };
 
-/** A recursive delete is quicker, unless it is large. */
-const SLOW_MS = 3000;
-const SLOW_MS_PER_ZNODE = 50;
-
 /**
  * A preview reads only as far back as its change, so the list may know more of what came before.
  * @param {Change} listed @param {Change} previewed @returns {Change}
@@ -36,8 +32,7 @@ const merged = (listed, previewed) => ({
 });
 
 /** Says why the undo of a delete may restore too little, or too much. @param {Change} change @param {boolean} withEarlier */
-function doubts({ cut, earlier, otherSession, firstTimeMs, timeMs, znodes }, withEarlier) {
-  const spanMs = timeMs - firstTimeMs;
+function doubts({ cut, slow, earlier, otherSession, firstTimeMs, timeMs }, withEarlier) {
   return [
     (cut || (withEarlier && earlier?.cut)) &&
       notice(
@@ -51,11 +46,14 @@ function doubts({ cut, earlier, otherSession, firstTimeMs, timeMs, znodes }, wit
         el('b', `Session ${otherSession} also deleted znodes there, just before or at the same time. `),
         'They are in rows of their own, which this undo leaves out.',
       ),
-    spanMs > Math.max(SLOW_MS, SLOW_MS_PER_ZNODE * znodes) &&
+    slow &&
       notice(
         'warn',
-        el('b', `These deletes took ${duration(spanMs)}. `),
-        'If the session was consuming a queue, they include jobs that are done. Check the times in the list.',
+        el('b', `These deletes took ${duration(timeMs - firstTimeMs)}. `),
+        'The log cannot tell a slow recursive delete from routine deletes before one, such as those of finished jobs. ',
+        'Check the times in the list. To leave out the first deletes, run ',
+        el('code', 'quorate backup --at'),
+        ' with a time after them, and restore from that backup.',
       ),
   ];
 }
@@ -71,7 +69,7 @@ function tally({ missing, changed, unchanged, ephemerals, unreadable, counterSte
     figure(unchanged, 'unchanged'),
     figure(ephemerals, 'ephemeral, skipped'),
     unreadable > 0 && figure(unreadable, 'not compared'),
-    counterSteps > 0 && figure(counterSteps, 'counter steps'),
+    counterSteps > 0 && figure(counterSteps, counterSteps === 1 ? 'counter step' : 'counter steps'),
   );
 }
 

@@ -23,6 +23,8 @@ public final class ChangeReader extends FoldingListener {
     private final boolean listsWrites;
     private final Position before;
     private final Consumer<ZnodeChange> sink;
+    private long lastCreateZxid;
+    private long lastDeleteZxid;
 
     public ChangeReader(String top, long sinceMs, Set<Kind> kinds, Consumer<ZnodeChange> sink) {
         this(top, sinceMs, kinds, null, sink);
@@ -44,6 +46,16 @@ public final class ChangeReader extends FoldingListener {
         folder.finish();
     }
 
+    /** Returns the last create in the subtree before the period's first delete there, or 0. */
+    public long lastCreateZxid() {
+        return lastCreateZxid;
+    }
+
+    /** Returns the period's last delete in the subtree, or 0. */
+    public long lastDeleteZxid() {
+        return lastDeleteZxid;
+    }
+
     @Override
     boolean needsValues(Txn txn, String path) {
         return listsWrites && ZnodePath.contains(top, path);
@@ -52,6 +64,11 @@ public final class ChangeReader extends FoldingListener {
     @Override
     void onOperation(Operation operation) {
         boolean inSubtree = ZnodePath.contains(top, operation.path());
+        if (inSubtree && operation.kind() == Kind.DELETE && operation.timeMs() >= sinceMs) {
+            lastDeleteZxid = operation.position().zxid();
+        } else if (inSubtree && operation.kind() == Kind.CREATE && lastDeleteZxid == 0) {
+            lastCreateZxid = operation.position().zxid();
+        }
         if (operation.kind() == Kind.DELETE) {
             folder.onDelete(operation, inSubtree, null);
         } else if (inSubtree && matches(operation, operation.kind())) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * user's filter. Folds are passed on out of order, and each delete is in exactly one.
  *
  * <p>A session's deletes below one parent stay <i>open</i>, until its delete of that parent absorbs them. They
- * <i>end</i> instead when a client creates a child there, because the parent is then in use, or when the session
- * pauses. The log cannot tell a consumer from a recursive delete that races with a producer, so a fold also names the
+ * <i>end</i> instead when a client creates a child there, because the parent is then in use, when the session
+ * pauses, or when their pace shows a consumer. The log cannot tell a consumer from a recursive delete that races with a producer, so a fold also names the
  * session's <i>earlier</i> deletes: those that have ended below its path, or else all the others of its {@link Run}.
  */
 final class DeleteFolder {
@@ -40,6 +40,13 @@ final class DeleteFolder {
     /** A consumer works on each child before it deletes it. */
     private static final long MIN_WORK_MS = 100;
 
+    /** Sequential znodes are likely to be the jobs of a queue, so less time between them counts as work. */
+    private static final long MIN_JOB_WORK_MS = 20;
+
+    /** The jobs that a session has deleted before it was idle for this long are finished. */
+    private static final long MIN_IDLE_MS = 1000;
+
+    private static final int SEQUENCE_DIGITS = 10;
     private static final int MIN_CONSUMED = 3;
     private static final int MIN_SPEED_UP = 4;
     private static final Comparator<Fold> ORDER =
@@ -132,6 +139,9 @@ final class DeleteFolder {
 
         long lastMs;
 
+        /** The time of the last delete that followed {@link #MIN_IDLE_MS} without one. */
+        long resumedMs;
+
         Run(Place place) {
             this.place = place;
         }
@@ -148,6 +158,11 @@ final class DeleteFolder {
         long count;
         long shortestPauseMs = Long.MAX_VALUE;
 
+        /** The number of the pauses of at least {@link #MIN_JOB_WORK_MS}, and their sum. */
+        long workPauses;
+
+        long workMs;
+
         Siblings(Run run, String parent) {
             this.run = run;
             this.parent = parent;
@@ -155,7 +170,12 @@ final class DeleteFolder {
 
         void add(Fold fold) {
             if (count > 0) {
-                shortestPauseMs = Math.min(shortestPauseMs, pauseBeforeMs(fold));
+                long pauseMs = pauseBeforeMs(fold);
+                shortestPauseMs = Math.min(shortestPauseMs, pauseMs);
+                if (pauseMs >= MIN_JOB_WORK_MS) {
+                    workPauses++;
+                    workMs += pauseMs;
+                }
             }
             if (folds.size() == MIN_SIBLINGS) {
                 folds.set(0, folds.getFirst().plus(folds.removeLast(), parent));
@@ -166,6 +186,17 @@ final class DeleteFolder {
 
         long pauseBeforeMs(Fold next) {
             return next.own().firstMs() - folds.getLast().last().timeMs();
+        }
+
+        /** Returns whether the newest is a client's delete of a persistent znode with a sequence number. */
+        boolean endsWithJob() {
+            Operation last = folds.getLast().last();
+            String path = last.path();
+            int digits = 0;
+            while (digits < SEQUENCE_DIGITS && Character.isDigit(path.charAt(path.length() - 1 - digits))) {
+                digits++;
+            }
+            return digits == SEQUENCE_DIGITS && !last.isEphemeral() && run.place.session().id != 0;
         }
 
         Fold joined() {
@@ -232,18 +263,27 @@ final class DeleteFolder {
         if (!delete.isEphemeral() && !parent.equals(ZnodePath.ROOT)) {
             run.soFar = run.soFar.plus(delete.path(), forLater(single));
         }
+        for (Siblings children : List.copyOf(open.getOrDefault(key(delete.path()), List.of()))) {
+            if (children.run.place.session().equals(session) && children.endsWithJob()) {
+                endFinishedJobs(
+                        children, nowMs - children.folds.getLast().last().timeMs(), true);
+            }
+        }
         Fold fold = absorb(session, delete, single, run.soFar);
         Siblings siblings = run.byParent.get(parent);
+        if (siblings != null && stopsConsuming(siblings, fold)) {
+            endAllButNewest(siblings);
+        } else if (siblings != null && siblings.endsWithJob()) {
+            endFinishedJobs(siblings, siblings.pauseBeforeMs(fold), false);
+        }
+        siblings = run.byParent.get(parent);
         if (siblings == null) {
             siblings = start(run, parent);
-        } else if (stopsConsuming(siblings, fold)) {
-            Fold previous = siblings.folds.removeLast();
-            siblings.count--;
-            end(List.of(siblings));
-            siblings = start(run, parent);
-            siblings.add(previous);
         }
         siblings.add(fold);
+        if (nowMs - run.lastMs >= MIN_IDLE_MS) {
+            run.resumedMs = nowMs;
+        }
         run.lastMs = nowMs;
         run.byParent.putLast(parent, siblings);
         runs.putLast(run.place, run);
@@ -283,7 +323,7 @@ final class DeleteFolder {
 
     /**
      * Returns whether a session that has so far deleted one child at a time, after some work on each, now deletes them
-     * in a row. Nothing else tells a consumer without a producer from the recursive delete that follows it.
+     * in a row. Only the pace tells a consumer without a producer from the recursive delete that follows it.
      */
     private static boolean stopsConsuming(Siblings siblings, Fold next) {
         long pauseMs = siblings.pauseBeforeMs(next);
@@ -293,6 +333,35 @@ final class DeleteFolder {
                 && siblings.run.byParent.size() == 1
                 && siblings.count
                         > (siblings.run.place.session().ended.containsKey(key(siblings.parent)) ? 1 : MIN_CONSUMED);
+    }
+
+    /**
+     * Ends the jobs that the session seems to have consumed, before it deletes another job or the queue itself. If they
+     * belong to a recursive delete after all, its fold names them as earlier deletes.
+     *
+     * @param pauseMs the time since the newest job's delete
+     */
+    private void endFinishedJobs(Siblings jobs, long pauseMs, boolean deletesQueue) {
+        boolean wasIdle = nowMs - jobs.run.lastMs >= MIN_IDLE_MS
+                || jobs.run.resumedMs > jobs.folds.getLast().last().timeMs();
+        boolean mostlyWorked = jobs.workPauses * 2 >= jobs.count;
+        boolean drained = deletesQueue && pauseMs >= MIN_WORK_MS && jobs.workPauses + 1 >= MIN_CONSUMED;
+        boolean speedsUp = jobs.workPauses >= MIN_CONSUMED
+                && pauseMs < MIN_WORK_MS
+                && pauseMs <= jobs.workMs / jobs.workPauses / MIN_SPEED_UP;
+        if (wasIdle || (mostlyWorked && drained)) {
+            end(List.of(jobs));
+        } else if (mostlyWorked && speedsUp) {
+            endAllButNewest(jobs);
+        }
+    }
+
+    /** The newest is the first of the deletes that follow without a pause. */
+    private void endAllButNewest(Siblings siblings) {
+        Fold newest = siblings.folds.removeLast();
+        siblings.count--;
+        end(List.of(siblings));
+        start(siblings.run, siblings.parent).add(newest);
     }
 
     /** The keys of a subtree are adjacent, and start with that of its top. */
@@ -312,6 +381,7 @@ final class DeleteFolder {
     private Siblings start(Run run, String parent) {
         var siblings = new Siblings(run, parent);
         open.computeIfAbsent(key(parent), unused -> new ArrayList<>(1)).add(siblings);
+        run.byParent.put(parent, siblings);
         return siblings;
     }
 

@@ -45,6 +45,11 @@ public record ZnodeChange(
     /** Bounds the memory of a page of changes. */
     private static final int MAX_DATA_BYTES = 32 << 10;
 
+    /** A recursive delete is quicker, unless it is large or its link is slow. */
+    private static final long SLOW_MS = 500;
+
+    private static final long SLOW_MS_PER_ZNODE = 20;
+
     /** What happened to the znode. */
     public enum Kind {
         CREATE,
@@ -145,6 +150,11 @@ public record ZnodeChange(
 
     private static @Nullable Content content(@Nullable ZnodeState state) {
         return state == null ? null : Content.of(state.data(), state.acl());
+    }
+
+    /** Returns whether its deletes took so long that they may include routine ones, such as those of finished jobs. */
+    public boolean isSlow() {
+        return restorable && timeMs - firstTimeMs > Math.max(SLOW_MS, SLOW_MS_PER_ZNODE * znodes);
     }
 
     /** Estimates the memory that it holds. */

@@ -25,6 +25,9 @@ final class DeleteAdvice {
     /** The change whose earlier deletes start first. */
     private @Nullable ZnodeChange continued;
 
+    /** The largest delete of a subtree in which its session has deleted before, such as that of a queue. */
+    private @Nullable ZnodeChange resumed;
+
     DeleteAdvice(String path, long sinceMs) {
         reader = new ChangeReader(path, sinceMs, Set.of(Kind.DELETE, Kind.DELETE_CHILDREN), this::add);
     }
@@ -40,18 +43,18 @@ final class DeleteAdvice {
         if (first == null || change.undoZxid() < first.undoZxid()) {
             first = change;
         }
-        if (change.znodes() > 1 && (largest == null || weight(change) > weight(largest))) {
+        if (change.znodes() > 1 && (largest == null || change.znodes() > largest.znodes())) {
             largest = change;
+        }
+        if (change.kind() == Kind.DELETE
+                && change.earlier() != null
+                && change.earlier().path().equals(change.path())
+                && (resumed == null || change.znodes() > resumed.znodes())) {
+            resumed = change;
         }
         if (continued == null || startZxid(change) < startZxid(continued)) {
             continued = change;
         }
-    }
-
-    /** The delete of a queue outweighs the jobs that its session has consumed before. */
-    private static long weight(ZnodeChange change) {
-        Earlier earlier = change.earlier();
-        return change.znodes() + (earlier != null && earlier.path().equals(change.path()) ? earlier.znodes() : 0);
     }
 
     private static long startZxid(ZnodeChange change) {
@@ -62,12 +65,21 @@ final class DeleteAdvice {
     List<String> finish(Change firstListed, String backupCommand) {
         reader.finish();
         String backup = backupCommand + " before.qbk --at ";
-        String zxid = first == null ? firstListed.before() : Units.hex(first.undoZxid());
+        long zxid = first == null ? Long.decode(firstListed.before()) : first.undoZxid();
+        // The earlier deletes may be the start of the same one. But their zxid lacks what was created since.
+        if (continued != null && startZxid(continued) >= reader.lastCreateZxid()) {
+            zxid = Math.min(zxid, startZxid(continued));
+        }
         var lines = new LinkedHashSet<String>();
-        if (largest != null && !Units.hex(largest.undoZxid()).equals(zxid)) {
-            lines.add("To get the tree before the largest burst, of " + extent(largest) + ": " + backup
-                    + Units.hex(largest.undoZxid()));
+        if (largest != null && precedesAListedDelete(largest)) {
+            if (largest.undoZxid() != zxid) {
+                lines.add("To get the tree before the largest burst, of " + extent(largest) + ": " + backup
+                        + Units.hex(largest.undoZxid()));
+            }
             lines.addAll(doubts(largest, backup));
+        }
+        if (resumed != null && precedesAListedDelete(resumed)) {
+            lines.addAll(doubts(resumed, backup));
         }
         if (first != null) {
             if (first.undoZxid() < Long.decode(firstListed.before())) {
@@ -80,16 +92,21 @@ final class DeleteAdvice {
             }
         }
         var all = new ArrayList<>(lines);
-        all.add("To get the tree before the first of these deletes: " + backup + zxid);
+        all.add("To get the tree before the first of these deletes: " + backup + Units.hex(zxid));
         return all;
+    }
+
+    /** A change may touch the listed subtree only through its earlier deletes. Its own zxid then lacks that subtree. */
+    private boolean precedesAListedDelete(ZnodeChange change) {
+        return change.undoZxid() < reader.lastDeleteZxid();
     }
 
     private static String extent(ZnodeChange change) {
         return Units.count(change.znodes(), "znode") + " in " + change.path();
     }
 
-    /** Says why the zxid before a change may still lie inside a recursive delete. */
-    private static List<String> doubts(ZnodeChange change, String backup) {
+    /** Says why the zxid before a change may still lie inside a recursive delete, or before routine deletes. */
+    private List<String> doubts(ZnodeChange change, String backup) {
         var lines = new ArrayList<String>();
         String subject = "the delete of " + extent(change);
         Earlier earlier = change.earlier();
@@ -98,6 +115,16 @@ final class DeleteAdvice {
                     + change.author().session() + " deleted "
                     + Units.count(earlier.znodes(), "more znode") + " in " + earlier.path() + ", since "
                     + Report.time(earlier.timeMs()) + ". To include them: " + backup + Units.hex(earlier.undoZxid()));
+            if (earlier.undoZxid() < change.undoZxid() && precedesAListedDelete(change)) {
+                lines.add("If the deletes before " + subject
+                        + " were routine, such as those of finished jobs, leave them out: " + backup
+                        + Units.hex(change.undoZxid()));
+            }
+        }
+        if (change.isSlow()) {
+            lines.add("Warning: " + subject + " took " + (change.timeMs() - change.firstTimeMs())
+                    + " ms, so it may include routine deletes, such as those of finished jobs. To leave them out, find"
+                    + " the last of them with -o json, and use its zxid");
         }
         if (earlier == null ? change.cut() : earlier.cut()) {
             lines.add("Warning: " + subject + " may have begun before the period or the retained log, so its zxid may"

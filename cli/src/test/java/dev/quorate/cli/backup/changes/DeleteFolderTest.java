@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which deletes are shown, and undone, as one change. The console's {@code UndoModelTest} draws whole histories. */
 class DeleteFolderTest {
@@ -113,6 +115,41 @@ class DeleteFolderTest {
         }
         delete(A, "/q/30", "/q/31", "/q");
         assertThat(finish()).containsExactly("/q/* 30", "/q 3, 30 earlier in /q");
+    }
+
+    private void deleteJobs(int from, int count, long pauseAfterEachMs) {
+        for (int i = from; i < from + count; i++) {
+            delete(A, "/q/jobs/job-%010d".formatted(i));
+            timeMs += pauseAfterEachMs;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 300, 0, 1", "15, 40, 0, 5", "12, 0, 8000, 8", "25, 300, 0, 0", "12, 0, 8000, 0", "1, 0, 1000, 2"})
+    void finishedJobsAreNotPartOfTheDeleteOfTheirQueue(int finished, long workMs, long idleMs, int pending) {
+        deleteJobs(0, finished, workMs);
+        timeMs += idleMs;
+        deleteJobs(finished, pending, 0);
+        delete(A, "/q/jobs", "/q");
+        assertThat(finish()).endsWith("/q " + (pending + 2) + ", " + finished + " earlier in /q");
+    }
+
+    @Test
+    void queueThatIsDeletedOverASlowLinkIsOneChange() {
+        deleteJobs(0, 20, 40);
+        delete(A, "/q/jobs", "/q");
+        assertThat(finish()).containsExactly("/q 22");
+    }
+
+    @Test
+    void queueStaysInADeleteThatIsBusyElsewhere() {
+        deleteJobs(0, 5, 0);
+        for (int i = 0; i < 30; i++) {
+            timeMs += 50;
+            delete(A, "/q/config/" + i);
+        }
+        delete(A, "/q/config", "/q/jobs", "/q");
+        assertThat(finish()).containsExactly("/q 38");
     }
 
     @Test
