@@ -270,3 +270,11 @@ test('the tree works with Apache ZooKeeper, and the other pages say what they ne
   }
   await expect(page.getByRole('alert')).toContainText('The console does not answer');
 });
+
+test('a znode is not called live while its read hangs', async ({ page, writable }) => {
+  await open(page, writable, '/tree/accidents');
+  await expect(page.getByText('Live', { exact: true })).toBeVisible();
+  await page.route('**/api/znode', () => {});
+  await expect(page.getByText('No answer', { exact: true })).toBeVisible({ timeout: 10_000 });
+  await expect(page.getByText('Live', { exact: true })).toBeHidden();
+});

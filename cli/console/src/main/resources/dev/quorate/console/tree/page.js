@@ -1,5 +1,5 @@
 // The Tree page: the navigator, and the selected znode with its data, stat and ACL.
-import { ref, shallowRef } from '/lib/vue.js';
+import { ref, shallowRef, watch } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { address, route, setQuery } from '../core/router.js';
@@ -112,6 +112,8 @@ const quorumNotice = () =>
     el('a', { href: '/' }, 'The Overview says what to do.'),
   );
 
+const OVERDUE_MS = 5000;
+
 const details = component(['path'], (/** @type {{ path: string }} */ { path }) => {
   const open = shallowRef(/** @type {(() => VNodeChild) | null} */ (null));
   const justChanged = ref(false);
@@ -124,6 +126,16 @@ const details = component(['path'], (/** @type {{ path: string }} */ { path }) =
     last = next.stat.mzxid === knownMzxid ? { ...next, value: last?.value ?? null } : next;
     return last;
   });
+  const overdue = ref(false);
+  watch(
+    () => znode.running,
+    (running, _, onCleanup) => {
+      overdue.value = false;
+      if (!running) return;
+      const timer = setTimeout(() => (overdue.value = true), OVERDUE_MS);
+      onCleanup(() => clearTimeout(timer));
+    },
+  );
 
   function onClose() {
     open.value = null;
@@ -201,8 +213,8 @@ const details = component(['path'], (/** @type {{ path: string }} */ { path }) =
           !znode.failure &&
           el(
             '.tools.muted',
-            el('i.dot', { class: justChanged.value ? 'warn' : 'good' }),
-            justChanged.value ? 'Just changed' : 'Live',
+            el('i.dot', { class: overdue.value || justChanged.value ? 'warn' : 'good' }),
+            overdue.value ? 'No answer' : justChanged.value ? 'Just changed' : 'Live',
           ),
       ),
       quorumNotice(),
