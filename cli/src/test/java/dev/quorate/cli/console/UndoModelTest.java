@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.apache.zookeeper.CreateMode;
@@ -282,7 +281,10 @@ class UndoModelTest {
                 tree.setData(other, List.of(contested));
             }
             String failure = console.failure("undo", request);
-            assertThat(failure).startsWith("CONFLICT").contains(contested + " since the preview");
+            assertThat(failure)
+                    .startsWith("CONFLICT")
+                    .contains(contested + " since the preview")
+                    .doesNotContain(" 0 of 0 ");
 
             var live = new TreeMap<String, Node>();
             ModelTree.read(other, accident.root, live, new TreeMap<>());
@@ -290,8 +292,11 @@ class UndoModelTest {
             writes.entrySet().removeIf(each -> !each.getValue().equals(live.get(each.getKey())));
             tree.znodes.putAll(writes);
             assertThat(live).isEqualTo(tree.znodes);
-            Matcher tally = Pattern.compile("after (\\d+) of .* and (\\d+) of").matcher(failure);
-            assertThat(tally.find() ? Integer.parseInt(tally.group(1)) + Integer.parseInt(tally.group(2)) : 0)
+            assertThat(Pattern.compile("(?:after|and) (\\d+) of")
+                            .matcher(failure)
+                            .results()
+                            .mapToInt(tally -> Integer.parseInt(tally.group(1)))
+                            .sum())
                     .as(failure)
                     .isEqualTo(writes.size());
         }

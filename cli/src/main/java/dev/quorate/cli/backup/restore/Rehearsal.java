@@ -112,7 +112,7 @@ final class Rehearsal {
         public void onResult(int code) throws KeeperException {
             // If a client has just created it, the restore keeps it.
             if (code != Code.OK.intValue() && code != Code.NODEEXISTS.intValue()) {
-                boolean byLiveParent = Pipeline.isDenied(code) && failedOp == 0;
+                boolean byLiveParent = (Pipeline.isDenied(code) || code == Code.NONODE.intValue()) && failedOp == 0;
                 Pipeline.check(
                         code,
                         byLiveParent

@@ -185,12 +185,15 @@ public final class SubtreeRestore {
             }
             throw new CliException(
                     ExitCode.DENIED,
-                    "Nothing was restored. " + denied.getPath() + " would get its ACL from the backup, which denies"
+                    "Nothing was restored. " + denied.getPath() + " would get its earlier ACL, which denies"
                             + " creating its children: log in as a user that this ACL admits, or as the superuser");
         }
     }
 
     private String tally() {
+        if (plan.creations.isEmpty() && !overwrites.isEmpty()) {
+            return overwritten + " of " + Units.count(overwrites.size(), "znode") + " were overwritten";
+        }
         return created + " of " + Units.count(plan.creations.size(), "znode") + " were created"
                 + (existing == Existing.KEEP
                         ? ""

@@ -260,7 +260,8 @@ class BatchedRestoreTest {
         client.delete("/vanished/50", -1);
 
         assertThatThrownBy(restore::run)
-                .hasMessageContainingAll("100 of 101 overwritten", "/vanished/50 does not exist", "Repeat");
+                .hasMessageContainingAll(
+                        "after 100 of 101 znodes were overwritten", "/vanished/50 does not exist", "Repeat");
     }
 
     /** A multi is checked against the usage before it. */

@@ -139,7 +139,7 @@ class SubtreeRestoreTest {
         ZKUtil.deleteRecursive(client, "/u");
 
         assertThat(cli.fails(ExitCode.DENIED, "restore", backup, "--path", "/u"))
-                .contains("Nothing was restored", "/u/frozen would get its ACL from the backup");
+                .contains("Nothing was restored", "/u/frozen would get its earlier ACL");
         assertThat(client.exists("/u", false)).isNull();
     }
 
@@ -211,6 +211,22 @@ class SubtreeRestoreTest {
         assertThatThrownBy(restore::run).hasMessageContainingAll("1 of 2 znodes were created", "Repeat");
         cli.ok("restore", backup, "--path", "/m");
         assertThat(client.exists("/m/late/b", false)).isNotNull();
+    }
+
+    @Test
+    void parentThatIsDeletedAfterThePlanIsNamed() throws Exception {
+        create("/orphan", "/orphan/db");
+        String backup = backUp("orphan");
+        client.delete("/orphan/db", -1);
+        try (Location location = Location.parseBackup(backup, new S3Options());
+                var progress = terminal.progress("Planning", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
+            var tree = PastTree.of(StoredBackup.read(location, null, terminal).tree());
+            RestorePlan plan = RestorePlanner.plan(tree, client, "/orphan/db", "/orphan/db", false, progress);
+            client.delete("/orphan", -1);
+
+            assertThatThrownBy(() -> SubtreeRestore.prepare(plan, client, null, SubtreeRestore.Existing.KEEP, terminal))
+                    .hasMessage("Nothing was restored. /orphan does not exist");
+        }
     }
 
     @Test
