@@ -65,7 +65,7 @@ class PolicyCacheTest {
     @Test
     void policyOfAUserIsReadOnlyWhenItHasChanged() {
         String list = """
-        {"items": [{"metadata": {"namespace": "a", "name": "deny", "resourceVersion": "%d"}},
+        {"items": [{"metadata": {"namespace": "a", "name": "deny", "resourceVersion": "VERSION"}},
                    {"metadata": {"namespace": "a-2", "name": "deny", "resourceVersion": "3"}},
                    {"metadata": {"namespace": "a", "name": "zk", "resourceVersion": "4", "labels":
                      {"quorate.dev/ensemble": "zk", "app.kubernetes.io/managed-by": "quorate-operator"}}}]}
@@ -74,7 +74,7 @@ class PolicyCacheTest {
         server.on(
                 "/apis/networking.k8s.io/v1/networkpolicies",
                 exchange -> StubHttpServer.respond(
-                        exchange, 200, list.formatted(version.get()).getBytes(UTF_8)));
+                        exchange, 200, list.replace("VERSION", version.toString()).getBytes(UTF_8)));
         server.on("/apis/networking.k8s.io/v1/namespaces", exchange -> {
             paths.add(exchange.getRequestURI().getPath());
             StubHttpServer.respond(exchange, 200, "{\"metadata\": {\"name\": \"deny\"}}".getBytes(UTF_8));
