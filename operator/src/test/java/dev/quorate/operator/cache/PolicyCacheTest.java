@@ -74,7 +74,9 @@ class PolicyCacheTest {
         server.on(
                 "/apis/networking.k8s.io/v1/networkpolicies",
                 exchange -> StubHttpServer.respond(
-                        exchange, 200, list.replace("VERSION", version.toString()).getBytes(UTF_8)));
+                        exchange,
+                        200,
+                        list.replace("VERSION", version.toString()).getBytes(UTF_8)));
         server.on("/apis/networking.k8s.io/v1/namespaces", exchange -> {
             paths.add(exchange.getRequestURI().getPath());
             StubHttpServer.respond(exchange, 200, "{\"metadata\": {\"name\": \"deny\"}}".getBytes(UTF_8));

@@ -99,6 +99,9 @@ public final class RestoreJob {
      */
     public boolean advance(Consumer<String> onRestored) {
         Optional<RestoreRequest> request = tracker.update();
+        if (found != null && isOrphan(found) && !found.isMarkedForDeletion()) {
+            api.delete(found);
+        }
         Optional<PersistentVolumeClaim> marked = pvcs.stream()
                 .filter(pvc -> Labels.annotation(pvc, Labels.RESTORE).isPresent()
                         && backupFor(pvc, request).isPresent())
@@ -109,6 +112,12 @@ public final class RestoreJob {
             own.filter(job -> !showsFailure(job)).ifPresent(this::retire);
         }
         return marked.isPresent();
+    }
+
+    /** Nothing else deletes the Job of an earlier Ensemble, whose Pod keeps its PVC. */
+    private boolean isOrphan(Job job) {
+        return job.getMetadata().getOwnerReferences().isEmpty()
+                && owner.name().equals(job.getMetadata().getLabels().get(Labels.BACKUP_OF));
     }
 
     /** A failed Job stays for its log, unless its Pod keeps a PVC from being deleted. */

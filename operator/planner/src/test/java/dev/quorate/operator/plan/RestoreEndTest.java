@@ -83,6 +83,19 @@ class RestoreEndTest {
     }
 
     @Test
+    void failedJobOfAnOrphanedEnsembleDoesNotHoldAnotherTry() {
+        fail();
+        cluster.ensembleOrphaned();
+        succeed();
+        assertThat(restore.restored).isEmpty();
+
+        restore.retry();
+        succeed();
+
+        assertThat(restore.restored).containsExactly("a.qbk");
+    }
+
+    @Test
     void failureCountsAlthoughNoOperatorHasSeenIt() {
         cluster.reconcile();
         restore.exitJob("The key is wrong");
