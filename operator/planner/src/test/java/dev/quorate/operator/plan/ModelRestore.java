@@ -62,6 +62,9 @@ final class ModelRestore {
     /** The requests whose end an operator has reported. Others leave no trace when their Ensemble is deleted. */
     private final Set<RestoreSpec> reported = new HashSet<>();
 
+    /** The requests that had ended before their Ensemble was deleted. A PVC may have the record, which the user never saw. */
+    private final Set<RestoreSpec> endedEarlier = new HashSet<>();
+
     private @Nullable RestoreSpec jobsRequest;
     private boolean jobWasDeleted;
     private Instant askedAt = Instant.EPOCH;
@@ -119,6 +122,7 @@ final class ModelRestore {
 
     /** To create an Ensemble with a request is to ask again, unless the user was told that it has ended. */
     void onEnsembleDeleted() {
+        endedEarlier.addAll(ended.keySet());
         ended.keySet().retainAll(reported);
         restartClock();
     }
@@ -175,7 +179,10 @@ final class ModelRestore {
         RestoreSpec spec = Objects.requireNonNull(cluster.spec.restore());
         if (request.hasEnded(cluster.annotations) && reported.add(spec)) {
             check(
-                    ended.containsKey(spec) || jobWasDeleted || countableMs + SLACK_MS >= HOUR_MS,
+                    ended.containsKey(spec)
+                            || endedEarlier.contains(spec)
+                            || jobWasDeleted
+                            || countableMs + SLACK_MS >= HOUR_MS,
                     "A request has ended without a cause: " + request.record(cluster.annotations));
             ended.putIfAbsent(spec, "the operator has ended it");
         }

@@ -9,6 +9,7 @@ import dev.quorate.crds.TlsSpec.PeerMode;
 import dev.quorate.operator.desired.tls.TlsAnnotations;
 import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
 import java.time.Duration;
 import java.util.Random;
@@ -124,6 +125,9 @@ class TlsPropertyTest {
             assertThat(round).as(last == null ? "" : last.summary()).isLessThan(MAX_ROUNDS);
             cluster.settle();
             last = actuator.round();
+            if (last instanceof Step.Wait wait && wait.until().reason() == Reason.CaOverlap) {
+                cluster.nowMs += Duration.ofDays(1).toMillis();
+            }
         }
         assertThat(cluster.tls.modes()).containsExactly(wantedModes(cluster));
         assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
