@@ -27,6 +27,7 @@ public enum StatusReason {
     PruneFailed,
     ScheduleRefused,
     Restored,
+    CredentialsRestored,
     Founded,
     Founding
 }

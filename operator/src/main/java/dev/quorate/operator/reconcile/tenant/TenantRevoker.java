@@ -16,6 +16,7 @@ import dev.quorate.operator.reconcile.EnsembleState;
 import dev.quorate.operator.reconcile.Events;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble;
 import dev.quorate.operator.reconcile.shared.SharedEnsemble.Shared;
+import dev.quorate.operator.status.StatusReason;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -114,7 +115,7 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
                     .ifPresent(message -> new Events(client)
                             .inform(
                                     live,
-                                    "CredentialsRestored",
+                                    StatusReason.CredentialsRestored.name(),
                                     message,
                                     Instant.now().truncatedTo(ChronoUnit.SECONDS)));
             state.finishRestoreReview();
