@@ -226,6 +226,7 @@ final class ModelMembers {
                 .limits(List.of())
                 .slowLinks(List.of())
                 .twins(List.of())
+                .dialFailures(List.of())
                 .build());
     }
 }

@@ -35,26 +35,30 @@ class TenantManifestsTest {
     }
 
     @Test
-    void policyAdmitsTheNamespacesOnlyToTheClientPort() {
+    void policyAdmitsTheNamespacesOnlyToTheClientPortAndTheTunnels() {
         List<NetworkPolicyIngressRule> without = ingress(null);
 
         assertThat(ingress(TenantsSpec.of(List.of()))).isEqualTo(without);
         assertThat(ingress(TENANTS))
                 .filteredOn(rule -> !without.contains(rule))
-                .singleElement()
-                .satisfies(rule -> {
-                    assertThat(rule.getPorts().getFirst().getPort().getIntVal()).isEqualTo(2181);
-                    assertThat(rule.getFrom().getLast().getNamespaceSelector().getMatchExpressions())
-                            .containsExactly(new LabelSelectorRequirement(
-                                    "kubernetes.io/metadata.name", "In", List.of("shop", "search")));
-                });
+                .allSatisfy(rule -> assertThat(rule.getFrom())
+                        .filteredOn(peer -> peer.getNamespaceSelector() != null)
+                        .flatMap(peer -> peer.getNamespaceSelector().getMatchExpressions())
+                        .containsExactly(new LabelSelectorRequirement(
+                                "kubernetes.io/metadata.name", "In", List.of("shop", "search"))))
+                .flatMap(NetworkPolicyIngressRule::getPorts)
+                .map(port -> port.getPort().getIntVal())
+                .containsExactly(2181, 4143, 15008);
     }
 
     @Test
     void policyAdmitsTheSelectedNamespacesBesidesTheListedOnes() {
         var selector = Selectors.of(Map.of("zk", "shared"));
         var expected = ingress(TENANTS);
-        expected.get(1).getFrom().add(new NetworkPolicyPeer(null, selector, null));
+        NetworkPolicyPeer listed = expected.get(1).getFrom().getLast();
+        for (NetworkPolicyIngressRule rule : List.of(expected.get(1), expected.getLast())) {
+            rule.getFrom().add(rule.getFrom().indexOf(listed) + 1, new NetworkPolicyPeer(null, selector, null));
+        }
 
         assertThat(ingress(TENANTS.toBuilder().namespaceSelector(selector).build()))
                 .isEqualTo(expected);
