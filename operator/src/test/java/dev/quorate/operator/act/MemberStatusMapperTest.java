@@ -108,7 +108,7 @@ class MemberStatusMapperTest {
         MemberReport report = report("""
                 {"apiVersion":"%1$s","version":"%1$s","clusterId":"%1$s","stayOutReason":"%1$s",
                 "tls":{"secureClientPort":0,"clientPort":"tls","peerPort":"tls","adminPort":"tls","dialsWithTls":true,
-                "plainSessions":0,"tlsSessions":0,"quorum":null,
+                "plainSessions":0,"tlsSessions":0,"clientHandshakesFail":false,"quorum":null,
                 "client":{"sha256":"a","subject":"","notAfter":"","trustedSha256":[],"reloadError":"%1$s"}}}""".formatted("a\\n\\ud800".repeat(10_000)));
 
         assertThat(report.toString().length()).isLessThan(4000);

@@ -1,7 +1,6 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.plan.objects.Adoption;
 import dev.quorate.operator.plan.state.Explanation;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
@@ -72,7 +71,7 @@ final class ForeignObjects {
     }
 
     private static boolean isOwnedMember(ObservedState observed, ObservedPod pod) {
-        return Adoption.isMember(observed, pod) && !pod.flags().contains(ObservedPod.Flag.OWNERLESS);
+        return observed.runsOnItsPvc(pod) && !pod.flags().contains(ObservedPod.Flag.OWNERLESS);
     }
 
     /** @param adoptable whether the object is this ensemble's in all but its owner references */

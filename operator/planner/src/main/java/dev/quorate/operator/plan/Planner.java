@@ -16,7 +16,6 @@ import dev.quorate.operator.plan.balance.LeaderPreference;
 import dev.quorate.operator.plan.membership.AddressRules;
 import dev.quorate.operator.plan.membership.PlacementRules;
 import dev.quorate.operator.plan.membership.ScaleRules;
-import dev.quorate.operator.plan.objects.Adoption;
 import dev.quorate.operator.plan.objects.CopyRules;
 import dev.quorate.operator.plan.objects.CredentialRotation;
 import dev.quorate.operator.plan.objects.MetadataRules;

@@ -53,7 +53,7 @@ public final class CopyRules {
 
     /** Credentials stay if they are an administrator's own, are in use, or if no host name leads to the original. */
     private static @Nullable Secret copiedCredentials(ObservedState observed, String origin) {
-        boolean inUse = observed.pods().values().stream().anyMatch(pod -> Adoption.isMember(observed, pod));
+        boolean inUse = observed.pods().values().stream().anyMatch(pod -> observed.runsOnItsPvc(pod));
         return inUse || origin.equals(observed.names().namespace())
                 ? null
                 : ObservedTls.secret(observed, observed.names().credentials())

@@ -425,6 +425,11 @@ public record ObservedState(
         return pod != null && pod.terminating();
     }
 
+    /** Whether the Pod was created for the member's present PVC, so that it runs this cluster's data. */
+    public boolean runsOnItsPvc(ObservedPod pod) {
+        return pod.origin().pvcUid() != null && !pod.hasLost(pvcs().get(pod.id()));
+    }
+
     /** Whether the member is in sync and not about to stop. Only such members count toward the quorum after a step. */
     public boolean staysInSync(int id) {
         return isInSync(id) && !isTerminating(id);

@@ -1,4 +1,4 @@
-package dev.quorate.operator.plan.objects;
+package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.ResourceNames;
@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  * Adopts what an operator created for an earlier Ensemble of this name, and what has no owner now, as after {@code
  * kubectl delete --cascade=orphan}. No member restarts. PVCs follow {@code claimPolicy} instead.
  */
-public final class Adoption {
+final class Adoption {
     private Adoption() {}
 
-    public static Optional<Step> next(ObservedState observed) {
+    static Optional<Step> next(ObservedState observed) {
         List<Orphan> orphans = Stream.concat(
                         observed.pods().values().stream()
                                 .filter(pod -> isOrphan(observed, pod))
@@ -35,16 +35,11 @@ public final class Adoption {
         return orphans.isEmpty() ? Optional.empty() : Optional.of(new Step.Adopt(orphans));
     }
 
-    /** Whether the Pod was created for the member's present PVC, so that it runs this cluster's data. */
-    public static boolean isMember(ObservedState observed, ObservedPod pod) {
-        return pod.origin().pvcUid() != null && !pod.hasLost(observed.pvcs().get(pod.id()));
-    }
-
     /** A Pod that lost its PVC before it started is adopted in order to delete it, unless Velero still needs it. */
     private static boolean isOrphan(ObservedState observed, ObservedPod pod) {
         return pod.flags().contains(ObservedPod.Flag.OWNERLESS)
                 && !pod.terminating()
-                && (isMember(observed, pod)
+                && (observed.runsOnItsPvc(pod)
                         || (pod.origin().pvcUid() != null
                                 && !pod.started()
                                 && !RestoredPods.isAdmittedCopy(observed, pod)
