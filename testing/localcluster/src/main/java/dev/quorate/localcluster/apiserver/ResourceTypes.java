@@ -14,7 +14,7 @@ final class ResourceTypes {
         for (var kind : new String[] {"Pod", "Service", "PersistentVolumeClaim"}) {
             builtIn("", "v1", kind, true, true);
         }
-        for (var kind : new String[] {"ConfigMap", "Secret", "ServiceAccount", "Event"}) {
+        for (var kind : new String[] {"ConfigMap", "Secret", "ServiceAccount", "Event", "ResourceQuota"}) {
             builtIn("", "v1", kind, true, false);
         }
         put(new ResourceType("", "v1", "endpoints", "Endpoints", true, false, null, null));
