@@ -153,7 +153,7 @@ class UndoModelTest {
                 tree.setData(other, List.of(accident.app));
                 deleteTheRestOfTheApplication();
             } else if (course != Course.STOPS_MIDWAY && random.nextInt(3) == 0) {
-                tree.create(other, accident.target, CreateMode.PERSISTENT); // the application starts anew
+                tree.create(other, accident.target, CreateMode.PERSISTENT); // the application restarts
             }
             JsonNode preview = preview(row, false);
             if (!course.isOneChange() && !row.get("earlier").isNull()) {
