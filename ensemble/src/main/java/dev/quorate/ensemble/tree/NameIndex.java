@@ -20,6 +20,9 @@ final class NameIndex {
     private final long[][] tables = new long[SHARDS][];
     private final int[] sizes = new int[SHARDS];
 
+    /** The shards from this one on are lists that {@link #append} has filled. */
+    private int firstList = SHARDS;
+
     NameIndex() {
         Arrays.fill(tables, EMPTY);
     }
@@ -63,17 +66,47 @@ final class NameIndex {
         int shard = shard(key);
         long[] table = tables[shard];
         if ((sizes[shard] + 1) * 4L > table.length * 3L) {
-            table = grow(table);
+            table = rehash(table, table.length + table.length / 2);
             tables[shard] = table;
         }
-        put(table, ((key >>> 32) << 32) | (id + 1));
+        put(table, entry(key, id));
         sizes[shard]++;
+    }
+
+    /**
+     * Adds a znode of a snapshot. In a large tree each {@link #add} misses the CPU's caches, but one shard fits them.
+     * No other method may be called until {@link #hashAppended} returns true.
+     */
+    void append(long key, int id) {
+        int shard = shard(key);
+        int size = sizes[shard]++;
+        if (size == tables[shard].length || tables[shard] == EMPTY) {
+            tables[shard] = Arrays.copyOf(tables[shard], Math.max(INITIAL_CAPACITY, size + size / 2));
+        }
+        tables[shard][size] = entry(key, id);
+        firstList = 0;
+    }
+
+    /** Turns lists into tables until about {@code atMost} znodes are done. Returns true if none is left. */
+    boolean hashAppended(int atMost) {
+        for (long done = 0; firstList < SHARDS && done < atMost; firstList++) {
+            int size = sizes[firstList];
+            if (size > 0) {
+                tables[firstList] = rehash(tables[firstList], size + size / 2);
+            }
+            done += size;
+        }
+        return firstList == SHARDS;
+    }
+
+    private static long entry(long key, int id) {
+        return ((key >>> 32) << 32) | (id + 1);
     }
 
     void remove(long key, int id) {
         int shard = shard(key);
         long[] table = tables[shard];
-        long entry = ((key >>> 32) << 32) | (id + 1);
+        long entry = entry(key, id);
         int slot = first(table, key);
         while (table[slot] != entry) {
             if (table[slot] == 0) {
@@ -101,8 +134,8 @@ final class NameIndex {
         table[hole] = 0;
     }
 
-    private static long[] grow(long[] table) {
-        long[] larger = new long[Math.max(INITIAL_CAPACITY, table.length + table.length / 2)];
+    private static long[] rehash(long[] table, int capacity) {
+        long[] larger = new long[Math.max(INITIAL_CAPACITY, capacity)];
         for (long entry : table) {
             if (entry != 0) {
                 put(larger, entry);

@@ -13,6 +13,9 @@ public final class SnapshotLoader {
     /** A higher znode id is treated as corruption. */
     private static final int MAX_ID = 1 << 30;
 
+    /** Indexing this many znodes takes about as long as linking one. */
+    private static final int INDEXED_PER_LINKED = 8;
+
     private final WatchSink watchSink;
     private final FeatureLevels levels;
     private final TreeState state = new TreeState();
@@ -69,6 +72,9 @@ public final class SnapshotLoader {
     public boolean link(int atMost) {
         require(header != null && ended, "the end record is missing");
         require(state.znodes.exists(ZnodeTable.ROOT), "the root znode is missing");
+        if (!state.znodes.indexLoaded(Math.clamp((long) atMost * INDEXED_PER_LINKED, 1, Integer.MAX_VALUE))) {
+            return false;
+        }
         require(linker.linked > 0 || state.tenants.findRoots(), "the root of a tenant is missing");
         return linker.advance(atMost);
     }
@@ -127,7 +133,7 @@ public final class SnapshotLoader {
         }
         requireValidName(row);
         int acl = state.acls.intern(row.state().acl());
-        znodes.place(row.id(), row.parent(), Znode.load(row.name(), row.state(), acl));
+        znodes.load(row.id(), row.parent(), Znode.load(row.name(), row.state(), acl));
     }
 
     static void requireValidName(SnapshotRecord.Znode row) {

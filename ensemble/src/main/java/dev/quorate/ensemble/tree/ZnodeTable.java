@@ -150,8 +150,28 @@ final class ZnodeTable {
         return id;
     }
 
-    /** Inserts a znode under a given unused id, when a snapshot is loaded or a deletion is rolled back. */
+    /** Inserts a znode under a given unused id. */
     void place(int id, int parent, byte[] node) {
+        insert(id, parent, node);
+        if (parent != NONE) {
+            index.add(key(parent, node), id);
+        }
+    }
+
+    /** Like {@link #place}, for a snapshot. No znode may be found or changed until {@link #indexLoaded} returns true. */
+    void load(int id, int parent, byte[] node) {
+        insert(id, parent, node);
+        if (parent != NONE) {
+            index.append(key(parent, node), id);
+        }
+    }
+
+    /** Indexes about {@code atMost} of the loaded znodes, and returns true if none is left. */
+    boolean indexLoaded(int atMost) {
+        return index.hashAppended(atMost);
+    }
+
+    private void insert(int id, int parent, byte[] node) {
         reserve(id);
         set(id, node);
         count++;
@@ -168,7 +188,6 @@ final class ZnodeTable {
             setLink(next, PREVIOUS, id);
         }
         setLink(parent, FIRST, id);
-        index.add(key(parent, node), id);
     }
 
     private static long key(int parent, byte[] node) {
@@ -205,7 +224,7 @@ final class ZnodeTable {
     }
 
     /**
-     * Rebuilds the free list after the last {@link #place} of a snapshot. Empty pages are not allocated until they are
+     * Rebuilds the free list after the last {@link #load} of a snapshot. Empty pages are not allocated until they are
      * needed.
      */
     void releaseUnused() {
