@@ -38,8 +38,10 @@ import dev.quorate.ensemble.zab.Deadline;
 import dev.quorate.ensemble.zab.Entry;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +69,9 @@ public final class ClientTable implements ClientListener {
     private final Map<ClientConnection, Client> byConnection = new LinkedHashMap<>();
     /** The open clients that have a session. */
     private final Map<Long, Client> bySession = new HashMap<>();
+
+    /** The open clients that have none yet. Each tick without a leader checks them, however many others there are. */
+    private final Set<Client> inHandshake = new LinkedHashSet<>();
 
     private final ClientOutput.Batch output = new ClientOutput.Batch();
     private final Authentication authentication;
@@ -163,6 +168,7 @@ public final class ClientTable implements ClientListener {
         Client client = newClient(connection);
         client.beginHandshake(sessionId != 0, settings.negotiate(timeoutMs));
         byConnection.put(connection, client);
+        inHandshake.add(client);
         if (readOnly.isActive()) {
             handshake.startReadOnly(client, lastZxidSeen, timeoutMs, sessionId, password, readOnly);
         } else {
@@ -419,7 +425,7 @@ public final class ClientTable implements ClientListener {
             }
             return;
         }
-        for (Client client : liveness.findLapsed(bySession.values(), settings.minSessionTimeoutMs(), nowMs)) {
+        for (Client client : liveness.findLapsed(bySession.values(), nowMs)) {
             refusals.onLeaseLapsed(client);
             close(client);
         }
@@ -454,9 +460,8 @@ public final class ClientTable implements ClientListener {
     }
 
     private void closeOverdueHandshakes(long nowMs) {
-        for (Client client : byConnection.values().stream()
-                .filter(each -> each.sessionId() == 0
-                        && reporter.lease().isHandshakeOverdue(each.lease(), each.isResuming(), nowMs))
+        for (Client client : inHandshake.stream()
+                .filter(each -> reporter.lease().isHandshakeOverdue(each.lease(), each.isResuming(), nowMs))
                 .toList()) {
             refusals.onHandshakeWithoutQuorum(client);
             close(client);
@@ -629,6 +634,7 @@ public final class ClientTable implements ClientListener {
         handshake.cancel(client);
         tenants.remove(client);
         byConnection.remove(client.connection());
+        inHandshake.remove(client);
         if (bySession.remove(client.sessionId(), client)) {
             reporter.onClosed(client);
             replica.tree().removeWatches(client.sessionId());
@@ -644,6 +650,8 @@ public final class ClientTable implements ClientListener {
         @Override
         public void add(Client client) {
             bySession.put(client.sessionId(), client);
+            inHandshake.remove(client);
+            liveness.onEstablished(client);
             reporter.touch(client);
             if (!tenants.admit(client)) {
                 ClientTable.this.close(client);

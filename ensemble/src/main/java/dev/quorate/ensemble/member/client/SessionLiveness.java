@@ -20,6 +20,9 @@ final class SessionLiveness {
     /** One element for each ping that waits until the leader confirms its session. */
     private List<Client> deferredPings = new ArrayList<>();
 
+    /** No connected session has a shorter timeout. */
+    private int shortestTimeoutMs = Integer.MAX_VALUE;
+
     SessionLiveness(Clock clock, Replica replica, SessionReporter reporter) {
         this.clock = clock;
         this.replica = replica;
@@ -30,6 +33,10 @@ final class SessionLiveness {
     /** Whether the client's replies and events must wait. */
     boolean holdsOutput(Client client, long nowMs) {
         return lease.forbidsOutput(client.lease(), nowMs) && !client.isReadOnly() && !client.isClosed();
+    }
+
+    void onEstablished(Client client) {
+        shortestTimeoutMs = Math.min(shortestTimeoutMs, client.lease().timeoutMs());
     }
 
     void onPing(Client client) {
@@ -63,12 +70,18 @@ final class SessionLiveness {
     }
 
     /** Returns the clients whose sessions may soon expire because this member has had no contact with a leader. */
-    List<Client> findLapsed(Collection<Client> clients, int minTimeoutMs, long nowMs) {
-        if (!lease.isLate(minTimeoutMs, nowMs)) {
+    List<Client> findLapsed(Collection<Client> clients, long nowMs) {
+        if (!lease.isLate(shortestTimeoutMs, nowMs)) {
             return List.of();
         }
-        return clients.stream()
-                .filter(client -> lease.mustDisconnect(client.lease(), nowMs))
-                .toList();
+        shortestTimeoutMs = Integer.MAX_VALUE;
+        List<Client> lapsed = new ArrayList<>();
+        for (Client client : clients) {
+            onEstablished(client);
+            if (lease.mustDisconnect(client.lease(), nowMs)) {
+                lapsed.add(client);
+            }
+        }
+        return lapsed;
     }
 }

@@ -37,6 +37,10 @@ final class PendingSessions {
         }
     }
 
+    int size() {
+        return inFlight.size();
+    }
+
     boolean isEmpty() {
         return counts.isEmpty();
     }

@@ -143,6 +143,28 @@ class LeadershipTest {
     }
 
     @Test
+    void writeDoesNotWaitBehindAllSessionsThatExpireAtOnce() {
+        bootstrap(1);
+        for (int seq = 1; seq <= 2_500; seq++) {
+            commit(payload(MEMBER, seq, new Command.CreateSession(TIMEOUT_MS)));
+        }
+        Leadership leadership = newLeadership(0);
+        tickBetween(leadership, 0, TIMEOUT_MS);
+
+        var sizes = new ArrayList<Integer>();
+        while (replica.tree().sessionCount() > 0 && sizes.size() < 10) {
+            List<Payload> batch = leadership.takeSubmissions();
+            sizes.add(batch.size());
+            assertThat(leadership.takeSubmissions()).isEmpty();
+            for (Payload close : batch) {
+                commit(close);
+                leadership.onApplied(last, TIMEOUT_MS);
+            }
+        }
+        assertThat(sizes).containsExactly(1_000, 1_000, 500);
+    }
+
+    @Test
     void expiryIsLoggedWithSessionIdAndTimeout() throws MalformedPacketException {
         session();
         Leadership leadership = newLeadership(0);
