@@ -18,7 +18,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,13 +158,15 @@ public final class Diagnostics {
     }
 
     /** Groups elements by the time at which they expire, rounded up to a whole second. */
-    static <T> Map<Long, List<T>> byExpiry(List<T> elements, Function<T, Long> expiresMs) {
+    static <T> Map<Long, List<T>> byExpiry(List<T> elements, ToLongFunction<T> expiresMs) {
         long secondMs = TimeUnit.SECONDS.toMillis(1);
-        return elements.stream()
-                .collect(Collectors.groupingBy(
-                        element -> Math.ceilDiv(expiresMs.apply(element), secondMs) * secondMs,
-                        TreeMap::new,
-                        Collectors.toList()));
+        var bySecond = new HashMap<Long, List<T>>();
+        for (T element : elements) {
+            bySecond.computeIfAbsent(
+                            Math.ceilDiv(expiresMs.applyAsLong(element), secondMs) * secondMs, _ -> new ArrayList<>())
+                    .add(element);
+        }
+        return new TreeMap<>(bySecond);
     }
 
     /** Returns the members' server lines by id. A standalone server has none. */

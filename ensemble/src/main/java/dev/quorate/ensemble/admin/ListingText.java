@@ -10,12 +10,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /** Formats connections, sessions and paths as ZooKeeper's four-letter words do. zk-shell parses these lines. */
 final class ListingText {
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("EEE MMM dd HH:mm:ss zzz yyyy", Locale.US)
             .withZone(ZoneId.systemDefault());
+
+    private static final int BYTES_PER_ELEMENT = 40;
 
     private ListingText() {}
 
@@ -24,7 +27,7 @@ final class ListingText {
         var text = new StringBuilder();
         for (var connection : connections) {
             text.append(' ')
-                    .append(connection.address())
+                    .append(connection.addressText())
                     .append(connection.reading() ? "[1]" : "[0]")
                     .append("(queued=")
                     .append(connection.outstanding())
@@ -41,8 +44,7 @@ final class ListingText {
     }
 
     private static void appendSession(StringBuilder text, ConnectionStats.Snapshot connection) {
-        text.append(",sid=")
-                .append(hex(connection.sessionId()))
+        appendHex(text.append(",sid="), connection.sessionId())
                 .append(",lop=")
                 .append(connection.lastOperation())
                 .append(",est=")
@@ -50,10 +52,9 @@ final class ListingText {
                 .append(",to=")
                 .append(connection.timeoutMs());
         if (connection.lastXid() >= 0) {
-            text.append(",lcxid=").append(hex(connection.lastXid()));
+            appendHex(text.append(",lcxid="), connection.lastXid());
         }
-        text.append(",lzxid=")
-                .append(hex(connection.lastZxid()))
+        appendHex(text.append(",lzxid="), connection.lastZxid())
                 .append(",lresp=")
                 .append(connection.lastReplyMs())
                 .append(",llat=")
@@ -72,12 +73,17 @@ final class ListingText {
             List<SessionExpiry> sessions,
             Map<Long, List<String>> ephemerals,
             List<ConnectionStats.Snapshot> connections) {
-        var text = new StringBuilder("SessionTracker dump:\n");
+        var text = new StringBuilder(BYTES_PER_ELEMENT * (sessions.size() + ephemerals.size() + connections.size()))
+                .append("SessionTracker dump:\n");
         if (isLeader) {
-            appendExpirySets(text.append("Session "), sessions, SessionExpiry::expiresMs, session -> hex(session.id()));
+            appendExpirySets(
+                    text.append("Session "),
+                    sessions,
+                    SessionExpiry::expiresMs,
+                    session -> appendHex(text, session.id()));
         } else {
             text.append("Global Sessions(").append(sessions.size()).append("):\n");
-            sessions.forEach(session -> text.append(hex(session.id()))
+            sessions.forEach(session -> appendHex(text, session.id())
                     .append('\t')
                     .append(session.timeoutMs())
                     .append("ms\n"));
@@ -85,29 +91,34 @@ final class ListingText {
         text.append("ephemeral nodes dump:\nSessions with Ephemerals (")
                 .append(ephemerals.size())
                 .append("):\n");
-        appendGroups(text, ephemerals, session -> hex(session) + ":", ListingText::oneLine);
+        appendGroups(
+                text, ephemerals, session -> appendHex(text, session).append(':'), path -> text.append(oneLine(path)));
         appendExpirySets(
                 text.append("Connections dump:\nConnections "),
                 connections,
                 ConnectionStats.Snapshot::expiresMs,
-                connection -> "ip: " + connection.address() + " sessionId: " + hex(connection.sessionId()));
+                connection -> appendHex(
+                        text.append("ip: ").append(connection.addressText()).append(" sessionId: "),
+                        connection.sessionId()));
         return text.toString();
     }
 
     static String watchesBySession(Map<Long, List<String>> watches) {
-        return appendGroups(new StringBuilder(), watches, ListingText::hex, ListingText::oneLine)
+        var text = new StringBuilder();
+        return appendGroups(text, watches, session -> appendHex(text, session), path -> text.append(oneLine(path)))
                 .append('\n')
                 .toString();
     }
 
     static String watchesByPath(Map<String, List<Long>> watches) {
-        return appendGroups(new StringBuilder(), watches, ListingText::oneLine, ListingText::hex)
+        var text = new StringBuilder();
+        return appendGroups(text, watches, path -> text.append(oneLine(path)), session -> appendHex(text, session))
                 .append('\n')
                 .toString();
     }
 
     private static <T> void appendExpirySets(
-            StringBuilder text, List<T> elements, Function<T, Long> expiresMs, Function<T, String> line) {
+            StringBuilder text, List<T> elements, ToLongFunction<T> expiresMs, Consumer<T> appendLine) {
         var sets = Diagnostics.byExpiry(elements, expiresMs);
         text.append("Sets (")
                 .append(sets.size())
@@ -119,16 +130,23 @@ final class ListingText {
                     .append(" expire at ")
                     .append(DATE.format(Instant.ofEpochMilli(timeMs)))
                     .append(":\n");
-            set.forEach(element -> text.append('\t').append(line.apply(element)).append('\n'));
+            appendLines(text, set, appendLine);
         });
     }
 
+    private static <T> void appendLines(StringBuilder text, List<T> elements, Consumer<T> appendLine) {
+        for (T element : elements) {
+            text.append('\t');
+            appendLine.accept(element);
+            text.append('\n');
+        }
+    }
+
     private static <K, V> StringBuilder appendGroups(
-            StringBuilder text, Map<K, List<V>> groups, Function<K, String> heading, Function<V, String> line) {
+            StringBuilder text, Map<K, List<V>> groups, Consumer<K> appendHeading, Consumer<V> appendLine) {
         groups.forEach((key, elements) -> {
-            text.append(heading.apply(key)).append('\n');
-            elements.forEach(
-                    element -> text.append('\t').append(line.apply(element)).append('\n'));
+            appendHeading.accept(key);
+            appendLines(text.append('\n'), elements, appendLine);
         });
         return text;
     }
@@ -156,7 +174,7 @@ final class ListingText {
         return text.toString();
     }
 
-    private static String hex(long value) {
-        return "0x" + Long.toHexString(value);
+    private static StringBuilder appendHex(StringBuilder text, long value) {
+        return text.append("0x").append(Long.toHexString(value));
     }
 }

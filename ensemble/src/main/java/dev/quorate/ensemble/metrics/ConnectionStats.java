@@ -6,6 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statistics of one client connection, for {@code cons}, {@code stat} and {@code dump}. The connection's thread
@@ -16,6 +17,9 @@ public final class ConnectionStats {
 
     private final InetSocketAddress address;
     private final long establishedNs = System.nanoTime();
+    /** Made for the first listing. A monitor that lists all connections would otherwise format each address every time. */
+    private @Nullable String addressText;
+
     private long sessionId;
     private int timeoutMs;
     private volatile boolean reading = true;
@@ -44,6 +48,7 @@ public final class ConnectionStats {
      */
     public record Snapshot(
             InetSocketAddress address,
+            String addressText,
             boolean reading,
             long outstanding,
             long received,
@@ -131,8 +136,12 @@ public final class ConnectionStats {
     }
 
     private synchronized Snapshot snapshot(long wallOffsetNs) {
+        if (addressText == null) {
+            addressText = address.toString();
+        }
         return new Snapshot(
                 address,
+                addressText,
                 reading,
                 outstanding,
                 received,
