@@ -48,6 +48,10 @@ public final class AdminClients implements AutoCloseable {
                 : new Endpoint(https.client(), AdminClient.httpsAddress(ip, EnsembleNames.ADMIN_PORT));
     }
 
+    public boolean usesTls(String podUid) {
+        return byPodUid.containsKey(podUid);
+    }
+
     /** Returns the registration of a further ensemble. */
     public Registration register() {
         return new Registration();

@@ -221,7 +221,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             forgetIfDeleted(ensemble, state, context);
             return recorded.map(state.backoff()::next)
                     .map(NextRound::afterCaches)
-                    .orElse(NextRound.CACHE_DELAY);
+                    .orElse(awaitsLabels ? NextRound.CACHE_DELAY : NextRound.FIRST_REPORTS_DELAY);
         }
 
         boolean labeled = writeBesidePlanner(ensemble, observed);

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,8 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the status of members in the background: often while an ensemble is changing, and rarely while it is settled.
- * The leader of a settled ensemble is polled more often than the other members. If it does not respond, all members are
- * polled at once, so a leader change is noticed within a second. A reconciliation is triggered only when a report
+ * A settled ensemble is polled more often while a change of its leader is likely. A reconciliation is triggered only when a report
  * differs from the previous one.
  */
 final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> implements ResourceEventAware<Ensemble> {
@@ -56,14 +56,14 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
 
     private static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
 
-    /** The longest wait for the first reports. It exceeds the time that two polls take to time out. */
+    /** The longest wait for the first reports, unless a first poll is still queued. It exceeds the time that two polls take to time out. */
     private static final long FIRST_REPORTS_TIMEOUT_MS = 10_000;
 
-    /** The polling period for the leader of a settled ensemble. It bounds how late a hand-over is noticed. */
-    private static final long LEADER_PERIOD_MS = 400;
+    /** The polling period for a settled ensemble whose leader is uncertain. */
+    private static final long UNCERTAIN_PERIOD_MS = 400;
 
-    /** In a large fleet that period grows, so that the leaders together get at most 100 polls a second. */
-    private static final long LEADER_PERIOD_PER_ENSEMBLE_MS = 10;
+    /** That period grows if many are uncertain, so that together they get at most 100 rounds of polls a second. */
+    private static final long UNCERTAIN_PERIOD_PER_ENSEMBLE_MS = 10;
 
     /**
      * Each further ensemble that is changing adds this to the period of all that are. Polls that time out on an
@@ -74,6 +74,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     /** Keeps the reports recent enough for a rolling update. */
     private static final long MAX_BUSY_PERIOD_MS = 2_000;
 
+    private static final long MAX_HANDSHAKE_HOLD_MS = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(MemberPoller.class);
 
     private final AdminClients admin;
@@ -83,6 +85,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     private final Map<ResourceID, PolledEnsemble> ensembles = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("member-poller").daemon().factory());
+
+    private final HandshakeQueue handshakes = new HandshakeQueue(MAX_HANDSHAKE_HOLD_MS, timer);
 
     /** @param onDeleted called for each deleted Ensemble */
     MemberPoller(AdminClients admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
@@ -151,7 +155,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         PolledEnsemble polled = ensembles.get(ensemble);
         return polled != null
                 && (polled.reconciled
-                        || clockMs.getAsLong() - polled.sinceMs >= FIRST_REPORTS_TIMEOUT_MS
+                        || (clockMs.getAsLong() - polled.sinceMs >= FIRST_REPORTS_TIMEOUT_MS
+                                && polled.pods.stream().allMatch(polled::wasTried))
                         || polled.pods.stream().allMatch(polled::wasPolled));
     }
 
@@ -184,22 +189,25 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     private void pollDue() {
         try {
             long nowMs = clockMs.getAsLong();
-            long leaderPeriodMs = Math.max(LEADER_PERIOD_MS, ensembles.size() * LEADER_PERIOD_PER_ENSEMBLE_MS);
+            List<PolledEnsemble> uncertain = ensembles.values().stream()
+                    .filter(PolledEnsemble::isLeaderUncertain)
+                    .toList();
+            long uncertainPeriodMs = Math.max(UNCERTAIN_PERIOD_MS, uncertain.size() * UNCERTAIN_PERIOD_PER_ENSEMBLE_MS);
+            for (PolledEnsemble polled : uncertain) {
+                if (nowMs - polled.polledAtMs >= uncertainPeriodMs) {
+                    polled.polledAtMs = LONG_AGO_MS;
+                }
+            }
             long busy = ensembles.values().stream()
                     .filter(polled -> !polled.settled)
                     .count();
             long busyPeriodMs = Math.min(MAX_BUSY_PERIOD_MS, (busy - 1) * BUSY_PERIOD_PER_ENSEMBLE_MS);
             ensembles.forEach((id, polled) -> {
-                boolean leaderDue = nowMs - polled.leaderPolledAtMs >= leaderPeriodMs;
                 long periodMs = polled.settled ? periods.settled().toMillis() : busyPeriodMs;
                 boolean requested = polled.polledAtMs < polled.requestedAtMs && polled.requestedAtMs <= nowMs;
-                if (requested || nowMs - polled.polledAtMs >= periodMs || (leaderDue && polled.isLeaderUncertain())) {
+                if (requested || nowMs - polled.polledAtMs >= periodMs) {
                     polled.polledAtMs = nowMs;
-                    polled.leaderPolledAtMs = nowMs;
                     polled.pods.forEach(pod -> poll(id, polled, pod));
-                } else if (leaderDue) {
-                    polled.leaderPolledAtMs = nowMs;
-                    polled.leader().ifPresent(pod -> poll(id, polled, pod));
                 }
             });
         } catch (RuntimeException e) {
@@ -213,9 +221,18 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         if (ip == null || !polled.inFlight.add(pod.uid())) {
             return;
         }
+        // A member without a report has no open connection.
+        if (polled.report(pod.id()) == null && admin.usesTls(pod.uid())) {
+            handshakes.add(() -> send(id, polled, pod, ip), polled.failures.containsKey(pod.id()));
+        } else {
+            var unused = send(id, polled, pod, ip);
+        }
+    }
+
+    private CompletableFuture<?> send(ResourceID id, PolledEnsemble polled, ObservedPod pod, String ip) {
         long atMs = clockMs.getAsLong();
         AdminClients.Endpoint endpoint = admin.of(pod.uid(), ip);
-        var unused = endpoint.client()
+        return endpoint.client()
                 .status(endpoint.address())
                 .thenApply(status -> MemberStatusMapper.toReport(status, pod.uid(), atMs))
                 .handle((report, failure) -> {
@@ -223,9 +240,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
                     if (failure != null) {
                         LOG.debug("Failed to poll Pod {}: {}", pod.name(), failure.getMessage());
                     }
-                    if (report == null && polled.leader().filter(pod::equals).isPresent()) {
-                        polled.leaderPolledAtMs = LONG_AGO_MS; // The other members may already know a new leader.
-                    }
+
                     if (report == null && polled.report(pod.id()) != null) {
                         polled.polledAtMs = LONG_AGO_MS; // Clients are sent to the member until a second poll fails.
                     }
@@ -265,7 +280,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         private volatile List<ObservedPod> pods = List.of();
         private volatile boolean settled;
         private volatile long polledAtMs = LONG_AGO_MS;
-        private volatile long leaderPolledAtMs = LONG_AGO_MS;
+
         private volatile long requestedAtMs = LONG_AGO_MS;
         private final long sinceMs;
         private volatile boolean reconciled;
@@ -281,8 +296,12 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
                     || failures.getOrDefault(pod.id(), 0) >= MAX_FAILURES;
         }
 
+        private boolean wasTried(ObservedPod pod) {
+            return wasPolled(pod) || failures.containsKey(pod.id());
+        }
+
         /** Returns the Pod of a member whose latest report has the role leader. */
-        Optional<ObservedPod> leader() {
+        private Optional<ObservedPod> leader() {
             return pods.stream()
                     .filter(pod -> {
                         MemberReport report = reports.get(pod.id());
@@ -293,9 +312,10 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
                     .findFirst();
         }
 
-        /** Returns whether no leader is known, or its last poll has failed or is still in flight. */
+        /** Returns whether no leader is known, its Pod is not ready or is being deleted, or it has not answered its last poll. */
         boolean isLeaderUncertain() {
-            return leader().filter(pod -> !failures.containsKey(pod.id()) && !inFlight.contains(pod.uid()))
+            return leader().filter(pod -> pod.ready() && !pod.terminating())
+                    .filter(pod -> !failures.containsKey(pod.id()) && !inFlight.contains(pod.uid()))
                     .isEmpty();
         }
 

@@ -12,6 +12,9 @@ record NextRound(Duration delay, @Nullable Duration pollAfter) {
     /** The delay that gives the caches time to catch up. */
     static final Duration CACHE_DELAY = Duration.ofMillis(100);
 
+    /** The delay while a new operator waits for its first polls. A report ends it, but a failure does not. */
+    static final Duration FIRST_REPORTS_DELAY = Duration.ofMillis(500);
+
     /** The delay before a failed role label is retried. */
     private static final Duration LABEL_RETRY = Duration.ofSeconds(1);
 

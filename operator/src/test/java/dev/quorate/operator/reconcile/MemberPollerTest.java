@@ -37,10 +37,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests how the operator polls the status of stub members. A healthy ensemble has only its leader polled often, and a
- * leader change or failure must be noticed long before the regular period, here one hour, has passed.
+ * Tests how the operator polls the status of stub members. A change of the leader that
+ * the operator can foresee must be noticed long before the regular period, here one hour, has passed.
  */
 @NeedsLinux
 class MemberPollerTest {
@@ -60,7 +62,6 @@ class MemberPollerTest {
     private static final class Member {
         final ObservedPod pod;
         final AtomicInteger polls = new AtomicInteger();
-        final AtomicLong polledNs = new AtomicLong();
         volatile Role role;
         volatile boolean failing;
         volatile boolean stalling;
@@ -83,7 +84,6 @@ class MemberPollerTest {
                 }
                 try (exchange) {
                     polls.incrementAndGet();
-                    polledNs.set(System.nanoTime());
                     if (failing) {
                         exchange.sendResponseHeaders(500, -1);
                         return;
@@ -139,33 +139,31 @@ class MemberPollerTest {
     }
 
     @Test
-    void onlyTheLeaderIsPolledOftenWhileSettled() {
-        await().atMost(LIMIT).until(() -> {
-            int followers = member(2).polls.get() + member(3).polls.get();
-            int leader = member(1).polls.get();
-            await().atMost(LIMIT).until(() -> member(1).polls.get() >= leader + 2);
-            return member(2).polls.get() + member(3).polls.get() == followers;
-        });
+    void settledEnsembleIsPolledOnlyAtItsPeriod() {
+        awaitNoPolls();
+        int before = member(1).polls.get();
+        awaitNoPolls();
+        assertThat(member(1).polls).hasValue(before);
     }
 
     @Test
     void requestedPollOfAllMembersHappensOnceAndNotEarly() {
         poller.pollAfter(ENSEMBLE, Duration.ofMinutes(30));
-        awaitNoPollOfMember2();
+        awaitNoPolls();
         int before = member(2).polls.get();
 
         poller.pollAfter(ENSEMBLE, Duration.ofMillis(50));
 
         await().atMost(LIMIT).until(() -> member(2).polls.get() > before);
-        awaitNoPollOfMember2();
+        awaitNoPolls();
     }
 
-    private void awaitNoPollOfMember2() {
-        await().atMost(LIMIT).until(() -> {
-            int before = member(2).polls.get();
-            int leader = member(1).polls.get();
-            await().atMost(LIMIT).until(() -> member(1).polls.get() >= leader + 2);
-            return member(2).polls.get() == before;
+    /** Waits for a pause that is longer than the period of an uncertain leader. */
+    private void awaitNoPolls() {
+        var last = new AtomicInteger(-1);
+        await().atMost(LIMIT).during(Duration.ofMillis(600)).until(() -> {
+            int polls = members.stream().mapToInt(member -> member.polls.get()).sum();
+            return last.getAndSet(polls) == polls;
         });
     }
 
@@ -184,7 +182,7 @@ class MemberPollerTest {
         }
         crowded.start();
         try {
-            awaitNoPollOfMember2(); // its clock stands still
+            awaitNoPolls(); // its clock stands still
             int quiet = member(2).polls.get();
 
             nowMs.addAndGet(2_000);
@@ -195,27 +193,40 @@ class MemberPollerTest {
         }
     }
 
-    @Test
-    void handOverIsNoticedPromptly() {
+    @ParameterizedTest
+    @ValueSource(strings = {"requested", "terminating", "unready", "deleted"})
+    void foreseeableHandOverIsNoticedPromptly(String cause) {
+        var leader = new TestPod(member(1).pod)
+                .flag(ObservedPod.Flag.TERMINATING, cause.equals("terminating"))
+                .flag(ObservedPod.Flag.READY, !cause.equals("unready"))
+                .build();
+        var pods = List.of(leader, member(2).pod, member(3).pod);
+        awaitNoPolls();
+        int polls = member(2).polls.get();
+        poller.track(ENSEMBLE, cause.equals("deleted") ? pods.subList(1, 3) : pods, !cause.equals("requested"));
+        await().atMost(LIMIT).until(() -> member(2).polls.get() > polls + 1);
+
         int before = events.get();
         member(2).role = Role.LEADER;
         member(1).role = Role.FOLLOWER;
-        await().atMost(LIMIT).until(() -> role(2) == Role.LEADER && role(1) == Role.FOLLOWER);
-        assertThat(events.get()).isGreaterThan(before);
+        await().atMost(LIMIT).until(() -> role(2) == Role.LEADER && events.get() > before);
     }
 
     @Test
     void otherMembersArePolledIfTheLeaderIsDown() {
         member(1).stop();
+        poller.pollAfter(ENSEMBLE, Duration.ZERO);
+        await().atMost(LIMIT).until(() -> poller.latestReports(ENSEMBLE, pods()).get(1) == null);
+
         member(3).role = Role.LEADER;
         await().atMost(LIMIT).until(() -> role(3) == Role.LEADER);
-        await().atMost(LIMIT).until(() -> poller.latestReports(ENSEMBLE, pods()).get(1) == null);
     }
 
     @Test
     @Tag("integration")
     void memberWhoseResponseStallsLosesItsReportAndIsAskedAgain() {
         member(1).stalling = true;
+        poller.pollAfter(ENSEMBLE, Duration.ZERO);
         await().atMost(LIMIT).until(() -> poller.latestReports(ENSEMBLE, pods()).get(1) == null);
         member(1).stalling = false;
         await().atMost(LIMIT).until(() -> role(1) == Role.LEADER);
@@ -287,22 +298,6 @@ class MemberPollerTest {
 
     private @Nullable String invalidReply() {
         return poller.withInvalidReply(ENSEMBLE, member(2).pod).status().invalidReply();
-    }
-
-    /** The poller must not wait for the leader's next poll, because applications depend on the leader label. */
-    @Test
-    void otherMembersArePolledAsSoonAsTheLeaderFails() {
-        await("an attempt that machine load does not delay").atMost(LIMIT).until(() -> {
-            await().atMost(LIMIT).until(() -> role(1) == Role.LEADER);
-            int polls = member(2).polls.get();
-            member(1).failing = true;
-            await().atMost(LIMIT)
-                    .pollInterval(Duration.ofMillis(1))
-                    .until(() -> member(2).polls.get() > polls);
-            long tookNs = member(2).polledNs.get() - member(1).polledNs.get();
-            member(1).failing = false;
-            return tookNs > 0 && tookNs < TimeUnit.MILLISECONDS.toNanos(200);
-        });
     }
 
     private Role role(int id) {
