@@ -354,11 +354,11 @@ spec:
       name: "admin"
       protocol: "TCP"
     readinessProbe:
-      failureThreshold: 3
+      failureThreshold: 2
       httpGet:
         path: "/readyz"
         port: 8080
-      periodSeconds: 1
+      periodSeconds: 2
       timeoutSeconds: 1
     resources:
       limits:

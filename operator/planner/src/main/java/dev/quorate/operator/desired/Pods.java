@@ -244,7 +244,7 @@ public final class Pods {
                 .withLifecycle(PodTermination.of(desired.spec()).lifecycle())
                 .withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
                 .withLivenessProbe(livenessProbe())
-                .withReadinessProbe(probe("/readyz", 1, 1, 3))
+                .withReadinessProbe(probe("/readyz", 2, 1, 2))
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .build();
     }
