@@ -146,7 +146,7 @@ class SecretRotationTest {
             var secrets = servers.load("member", "clientPort=0").secrets();
             for (int edit = 0; edit < 3; edit++) {
                 Files.delete(folder.resolve("token"));
-                for (int second = 0; second < 4; second++) {
+                for (int reading = 0; reading < 2; reading++) {
                     secrets.reload();
                     assertThat(secrets.adminTokens()).containsExactly("token");
                 }

@@ -7,7 +7,6 @@ import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Serves the GET routes of the admin port. They are read-only and need no authentication. */
@@ -54,9 +53,10 @@ public final class AdminPages {
     /** Handles one request. The reply may be sent later and from another thread. */
     public void get(String path, Reply reply) {
         switch (path) {
-            case Routes.LIVENESS -> observe(reply, view -> reply.send(200, TEXT, "ok\n"));
-            case Routes.READINESS -> observe(reply, view -> sendReadiness(view, reply));
-            case Routes.STATUS -> observe(reply, view -> reply.send(200, JSON, statusPage.render(view)));
+            case Routes.LIVENESS -> loop.probe(view -> reply.send(200, TEXT, "ok\n"), () -> sendNoResponse(reply));
+            case Routes.READINESS -> loop.probe(view -> sendReadiness(view, reply), () -> sendNoResponse(reply));
+            case Routes.STATUS ->
+                loop.observe(view -> reply.send(200, JSON, statusPage.render(view)), () -> sendNoResponse(reply));
             case Routes.METRICS ->
                 loop.call(
                         view -> metricsPage.prepare(view, statusPage),
@@ -70,10 +70,6 @@ public final class AdminPages {
                                 + String.join(", ", Routes.LIVENESS, Routes.READINESS, Routes.STATUS, Routes.METRICS)
                                 + "\n");
         }
-    }
-
-    private void observe(Reply reply, Consumer<MemberView> onView) {
-        loop.observe(onView, () -> sendNoResponse(reply));
     }
 
     private static void sendNoResponse(Reply reply) {

@@ -3,8 +3,10 @@ package dev.quorate.ensemble.admin;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,13 +25,16 @@ public final class LoopGateway {
 
     private final Executor loop;
     private final Supplier<MemberView> view;
+    private final ScheduledExecutorService probeTimer;
     private final long timeoutMs;
 
     /**
      * @param view called on the loop
+     * @param probeTimer the threads that receive probes, so that a timeout wakes no other
      * @param timeoutMs how long to wait for the loop
      */
-    public LoopGateway(Executor loop, Supplier<MemberView> view, long timeoutMs) {
+    public LoopGateway(Executor loop, Supplier<MemberView> view, ScheduledExecutorService probeTimer, long timeoutMs) {
+        this.probeTimer = probeTimer;
         this.loop = loop;
         this.view = view;
         this.timeoutMs = timeoutMs;
@@ -57,6 +62,25 @@ public final class LoopGateway {
 
     MemberView awaitView() {
         return await(view);
+    }
+
+    /** Like {@link #observe}, but {@code onView} runs on the loop and must be quick. That saves several wake-ups. */
+    void probe(Consumer<MemberView> onView, Runnable onTimeout) {
+        var answered = new AtomicBoolean();
+        var timeout = probeTimer.schedule(
+                () -> {
+                    if (!answered.getAndSet(true)) {
+                        onTimeout.run();
+                    }
+                },
+                timeoutMs,
+                TimeUnit.MILLISECONDS);
+        loop.execute(() -> {
+            if (!answered.getAndSet(true)) {
+                timeout.cancel(false);
+                onView.accept(view.get());
+            }
+        });
     }
 
     /** Fetches the member's current state. See {@link #call}. */

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class SecretFile {
     static final int MIN_KEY_BYTES = 16;
 
-    /** Editors and deployment tools remove or empty a file for a moment. There is one reading a second. */
-    private static final int READINGS_UNTIL_REVOKED = 5;
+    /** Editors and deployment tools remove or empty a file for a moment. These readings span 5 s. */
+    private static final int READINGS_UNTIL_REVOKED = 3;
 
     private final Setting<Path> setting;
     private final Path path;

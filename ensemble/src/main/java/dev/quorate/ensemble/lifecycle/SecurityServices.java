@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Owns the threads that evaluate SASL tokens, write the audit log, and reload the {@link SecretFiles}. */
 public final class SecurityServices implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityServices.class);
-    private static final int RELOAD_INTERVAL_MS = 1000;
+    private static final int RELOAD_INTERVAL_MS = 2500;
 
     private final SecretFiles secrets;
     private final PeerTransport transport;

@@ -202,7 +202,7 @@ public final class Server implements AutoCloseable {
                 failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
         loopExecutor.bind(loop::post);
         storage.setListener(member.disk());
-        var ask = new LoopGateway(loopExecutor, this::observe, ANSWER_TIMEOUT_MS);
+        var ask = new LoopGateway(loopExecutor, this::observe, network.clients(), ANSWER_TIMEOUT_MS);
         var metrics = new ZooKeeperMetrics(
                 latencies,
                 new ClientMetrics(),

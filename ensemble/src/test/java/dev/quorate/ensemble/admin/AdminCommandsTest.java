@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,7 @@ class AdminCommandsTest {
         var member = memberView(peer);
         var response = new CompletableFuture<String>();
         new AdminCommands(
-                        new LoopGateway(Runnable::run, () -> member, 1000),
+                        new LoopGateway(Runnable::run, () -> member, ForkJoinPool.commonPool(), 1000),
                         () -> token.isEmpty() ? List.of() : List.of(token),
                         1000,
                         Map.of("/v1/handover", handOver::handOver))
@@ -160,7 +161,11 @@ class AdminCommandsTest {
     private String set(SettingsCommand.SettingsStore store, String body) {
         var response = new CompletableFuture<String>();
         new AdminCommands(
-                        new LoopGateway(Runnable::run, () -> memberView(view(RoleName.FOLLOWING, 3, true)), 1000),
+                        new LoopGateway(
+                                Runnable::run,
+                                () -> memberView(view(RoleName.FOLLOWING, 3, true)),
+                                ForkJoinPool.commonPool(),
+                                1000),
                         () -> List.of("secret"),
                         1000,
                         Map.of("/v1/settings", new SettingsCommand(store)::set))
@@ -223,7 +228,8 @@ class AdminCommandsTest {
             threads.add(Thread.currentThread());
             throw new IllegalStateException("Planted failure");
         };
-        var gateway = new LoopGateway(Runnable::run, () -> memberView(view(RoleName.LEADING, 1, true)), 1000);
+        var gateway = new LoopGateway(
+                Runnable::run, () -> memberView(view(RoleName.LEADING, 1, true)), ForkJoinPool.commonPool(), 1000);
         var commands = new AdminCommands(gateway, () -> List.of("secret"), 1000, Map.of("/v1/level", failing));
         Map.of("secret", 500, "wrong", 401).forEach((bearer, expected) -> {
             var status = new CompletableFuture<Integer>();

@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.metrics.impl.DefaultMetricsProvider;
 import org.apache.zookeeper.server.ServerMetrics;
@@ -284,7 +285,7 @@ class AdminPagesTest {
                 List::of);
         var response = new CompletableFuture<String>();
         new AdminPages(
-                        new LoopGateway(loop, () -> memberView(status), 50),
+                        new LoopGateway(loop, () -> memberView(status), ForkJoinPool.commonPool(), 50),
                         metrics,
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
                         () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null, false),

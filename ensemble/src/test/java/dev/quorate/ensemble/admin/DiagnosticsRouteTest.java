@@ -8,6 +8,7 @@ import dev.quorate.ensemble.settings.SettingValues;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ class DiagnosticsRouteTest {
             () -> {
                 throw new AssertionError("The loop has run");
             },
+            ForkJoinPool.commonPool(),
             60_000);
     private final AdminCommands commands = new AdminCommands(
             stuckLoop,

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,7 +162,7 @@ class MembershipCommandsTest {
         });
         var response = new CompletableFuture<String>();
         new AdminCommands(
-                        new LoopGateway(Runnable::run, () -> memberView, 1000),
+                        new LoopGateway(Runnable::run, () -> memberView, ForkJoinPool.commonPool(), 1000),
                         () -> List.of("secret"),
                         timeoutMs,
                         Map.of(

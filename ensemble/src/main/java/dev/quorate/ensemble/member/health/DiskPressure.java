@@ -23,6 +23,10 @@ public final class DiskPressure {
     private static final long HAND_OVER_INTERVAL_MS = 10_000;
 
     private static final long CHECK_INTERVAL_MS = 1_000;
+
+    /** Without appends and with enough space, only other programs can fill the disk, and no write depends on it. */
+    private static final long IDLE_CHECK_INTERVAL_MS = 5_000;
+
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final int id;
@@ -33,7 +37,8 @@ public final class DiskPressure {
     private long usableBytes = Long.MAX_VALUE;
     private boolean isLow;
     private boolean rejectingWrites;
-    private long nextCheckMs = NEVER;
+    private long checkedMs = NEVER;
+    private boolean hasAppended;
     private long lastHandOverMs = NEVER;
 
     /** @param incarnation the incarnation of the local disk */
@@ -44,16 +49,25 @@ public final class DiskPressure {
 
     /** Whether it is time to measure the free space. Returning true starts the next interval. */
     public boolean isCheckDue(long nowMs) {
-        if (nowMs < nextCheckMs) {
+        if (nowMs < nextCheckMs()) {
             return false;
         }
-        nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+        checkedMs = nowMs;
+        hasAppended = false;
         return true;
+    }
+
+    public void onAppend() {
+        hasAppended = true;
+    }
+
+    private long nextCheckMs() {
+        return checkedMs + (hasAppended || isLow ? CHECK_INTERVAL_MS : IDLE_CHECK_INTERVAL_MS);
     }
 
     /** A check that is due may wait a little for a tick that has another cause. */
     long latestCheckMs() {
-        return nextCheckMs + CHECK_INTERVAL_MS / 4;
+        return nextCheckMs() + CHECK_INTERVAL_MS / 4;
     }
 
     public void onLocalFreeSpace(long nowUsableBytes, boolean nowLow) {

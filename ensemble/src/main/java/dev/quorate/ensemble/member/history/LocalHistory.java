@@ -92,7 +92,10 @@ public final class LocalHistory implements Storage.Listener {
 
     public void write(Effect.Write write) {
         switch (write) {
-            case Effect.Append append -> logWriter.append(append);
+            case Effect.Append append -> {
+                health.pressure().onAppend();
+                logWriter.append(append);
+            }
             case Effect.SaveEpochs save -> logWriter.saveEpochs(save);
             case Effect.Truncate truncate -> context.storage().truncate(truncate.generation(), truncate.zxid());
             case Effect.BeginResync resync -> logWriter.beginResync(resync);

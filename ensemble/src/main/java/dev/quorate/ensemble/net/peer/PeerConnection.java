@@ -224,7 +224,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
             return;
         }
         if (idle.state() == IdleState.WRITER_IDLE && handshake.isOpen()) {
-            send(FrameKind.KEEPALIVE, new byte[0]);
+            sendKeepalive();
         } else if (idle.state() == IdleState.READER_IDLE && isReading()) {
             close("nothing was received for " + settings.linkTimeoutMs()
                     + " ms (this member, that member or the network stalled)");
@@ -348,6 +348,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements PeerH
     /** Sends the zxid up to which this member's history is committed and durable. Runs on the loop. */
     void sendDurableZxid(long zxid) {
         send(FrameKind.DURABLE_ZXID, Unpooled.copyLong(zxid).array());
+    }
+
+    void sendKeepalive() {
+        send(FrameKind.KEEPALIVE, new byte[0]);
     }
 
     /** Sends a REFUSAL without a reason. Runs on the loop. */

@@ -28,6 +28,8 @@ final class PeerLink implements PeerConnection.WriteObserver {
     private final AtomicBoolean aboveHighWater = new AtomicBoolean();
     private List<Message> queued = new ArrayList<>();
     private long batchBytes;
+    private long sentNs = upSinceNs;
+    private boolean hasSent;
 
     PeerLink(long number, LocalInfo peer, PeerConnection connection, long order, SilenceTolerance tolerance) {
         this.number = number;
@@ -83,6 +85,19 @@ final class PeerLink implements PeerConnection.WriteObserver {
             queued = new ArrayList<>(Math.min(messages.size(), 64));
             connection.write(this, messages, batchBytes);
             batchBytes = 0;
+            hasSent = true;
+        }
+    }
+
+    /** Call this after each batch. A heartbeat has woken the member then, so the keepalive needs no wake-up of its own. */
+    void keepAlive(long intervalNs, long nowNs) {
+        if (!hasSent && nowNs - sentNs >= intervalNs) {
+            connection.sendKeepalive();
+            hasSent = true;
+        }
+        if (hasSent) {
+            sentNs = nowNs;
+            hasSent = false;
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,6 +125,11 @@ final class PeerLinks implements PeerConnection.Listener {
         if (!dirty.isEmpty()) {
             dirty.forEach(PeerLink::flush);
             dirty.clear();
+        }
+        long keepaliveNs = TimeUnit.MILLISECONDS.toNanos(settings.keepaliveMs());
+        long nowNs = System.nanoTime();
+        for (PeerLink link : links.values()) {
+            link.keepAlive(keepaliveNs, nowNs);
         }
         if (paused.isEmpty()) {
             return;

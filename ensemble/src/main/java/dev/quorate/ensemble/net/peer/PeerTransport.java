@@ -269,7 +269,7 @@ public final class PeerTransport implements Transport, TreeInquiries, WatermarkS
                             channel.pipeline(),
                             settings.timeoutMs(),
                             settings.linkTimeoutMs(),
-                            settings.keepaliveMs()));
+                            settings.latestKeepaliveMs()));
             setup.addTo(channel, connection::onTlsFailure);
             channel.pipeline().addLast(frames, connection);
         }

@@ -39,10 +39,10 @@ final class SilenceTimer {
         }
     }
 
-    /** Moves the timer at most twice in a period. */
+    /** Moves the timer at most four times in a period. */
     void onActivity() {
         activeNs = clockNs.getAsLong();
-        if (timer != null && timerNs - activeNs < periodNs / 2) {
+        if (timer != null && timerNs - activeNs < periodNs * 3 / 4) {
             schedule(activeNs);
         }
     }

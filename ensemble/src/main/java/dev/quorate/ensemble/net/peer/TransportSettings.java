@@ -22,8 +22,13 @@ public record TransportSettings(
         int linkTimeoutMs,
         long maxQueuedBytes,
         long maxUnprocessedBytes) {
-    /** A link that has sent nothing for this time sends a keepalive. */
+    /** A link that has sent nothing for this time sends a keepalive with the member's next batch. */
     int keepaliveMs() {
         return Math.max(1, timeoutMs / 3);
+    }
+
+    /** Without such a batch, a timer sends the keepalive after this time. */
+    int latestKeepaliveMs() {
+        return Math.max(1, timeoutMs / 2);
     }
 }

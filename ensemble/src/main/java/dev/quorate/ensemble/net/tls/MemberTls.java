@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up TLS for one member: supplies the {@link PortTls} of the client, peer and admin ports, reloads the certificate
- * files every second, and reports the TLS status.
+ * files periodically, and reports the TLS status.
  */
 public final class MemberTls implements AutoCloseable {
-    private static final int RELOAD_INTERVAL_MS = 1000;
+    private static final int RELOAD_INTERVAL_MS = 2500;
 
     private final TlsSettings settings;
     private final @Nullable TlsContext client;

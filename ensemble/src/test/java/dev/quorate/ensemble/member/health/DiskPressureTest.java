@@ -56,6 +56,22 @@ class DiskPressureTest {
     }
 
     @Test
+    void freeSpaceIsCheckedEverySecondUnlessTheMemberIsIdleAndHasEnough() {
+        assertThat(pressure.isCheckDue(0)).isTrue();
+        assertThat(pressure.isCheckDue(4_999)).isFalse();
+        assertThat(pressure.isCheckDue(5_000)).isTrue();
+
+        pressure.onAppend();
+        assertThat(pressure.latestCheckMs()).isEqualTo(6_250);
+        assertThat(pressure.isCheckDue(6_000)).isTrue();
+        assertThat(pressure.isCheckDue(7_000)).isFalse();
+
+        pressure.onLocalFreeSpace(5, true);
+        assertThat(pressure.isCheckDue(7_000)).isTrue();
+        assertThat(pressure.isCheckDue(8_000)).isTrue();
+    }
+
+    @Test
     void reportIsDroppedWhenTheLearnerDisconnects() {
         pressure.onLocalFreeSpace(5, true);
         pressure.onLearnerReport(2, true);

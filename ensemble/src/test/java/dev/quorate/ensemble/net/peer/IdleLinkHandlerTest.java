@@ -74,6 +74,21 @@ class IdleLinkHandlerTest {
         assertThat(writerIdleMs).isEmpty();
     }
 
+    /** Two followers send each other a probe after every fifth heartbeat, and keepalives in between. */
+    @Test
+    void noTimerFiresBetweenKeepalivesAndProbes() {
+        channel.pipeline().fireChannelInactive();
+        channel.pipeline()
+                .replace(IdleLinkHandler.class, "slower", new IdleLinkHandler(channel.pipeline(), 1_000, 10_000, 500));
+        channel.pipeline().fireChannelActive();
+        for (int gapMs : new int[] {400, 400, 200, 400, 400, 200, 400}) {
+            heartbeat();
+            assertThat(TimeUnit.NANOSECONDS.toMillis(channel.runScheduledPendingTasks()))
+                    .isGreaterThan(gapMs);
+            pass(gapMs);
+        }
+    }
+
     @Test
     void closedLinkHasNoTimer() {
         channel.pipeline().fireChannelInactive();

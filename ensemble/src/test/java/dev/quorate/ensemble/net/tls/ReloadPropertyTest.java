@@ -52,8 +52,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReloadPropertyTest {
     private static final int SEEDS = Integer.getInteger("quorate.seeds", 3);
     private static final int STEPS = 60;
-    /** A member does one a second, so these fit into the 10 s that the manual promises. */
-    private static final int RELOADS_PER_STEP = 6;
+    /** A member does one every 2.5 s, so these fit into the 10 s that the manual promises. */
+    private static final int RELOADS_PER_STEP = 3;
 
     private static final List<TestCa> CAS = List.of(new TestCa("first"), new TestCa("second"));
     private static final Credential EXPIRED =
