@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public record HostRuntime(Path root, Path work) {
     static final String FOLDER = "runtime";
 
+    /** A copy that fits the tool's caches. It precedes the original, which keeps its published checksum. */
+    private static final String PICOCLI = "picocli.jar";
+
     /** Beyond the images' modules: jcmd, finding a KDC through DNS, PKCS#11 key stores, and the charsets of all locales. */
     private static final List<String> HOST_MODULES =
             List.of("jdk.jcmd", "jdk.naming.dns", "jdk.crypto.cryptoki", "jdk.charsets");
@@ -57,6 +60,11 @@ public record HostRuntime(Path root, Path work) {
 
     /** The plugin has a cache of its own, because a JVM loads all classes of its cache at its start. */
     void trainTool() throws Exception {
+        for (Path jar : jars(Product.TOOLS)) {
+            if (String.valueOf(jar.getFileName()).startsWith("picocli-")) {
+                OldClasses.convert(jar, cache(PICOCLI));
+            }
+        }
         listJars(Product.TOOLS);
         var training = new ToolTraining(
                 server(), program(Product.TOOLS, ToolTraining.MAIN_CLASS).with("-XX:+UseSerialGC"));
@@ -69,7 +77,8 @@ public record HostRuntime(Path root, Path work) {
     }
 
     private Program program(Product product, String mainClass) throws IOException {
-        String classPath = jars(product).stream()
+        Stream<Path> first = product.equals(Product.TOOLS) ? Stream.of(cache(PICOCLI)) : Stream.empty();
+        String classPath = Stream.concat(first, jars(product).stream())
                 .map(jar -> root.relativize(jar).toString())
                 .collect(Collectors.joining(":"));
         return new Program(root.resolve(FOLDER).resolve("bin/java"), root, SCRIPT_FLAGS, classPath, mainClass);

@@ -89,19 +89,13 @@ record Product(
                     // Raises the initial heap, which is 8 MB in a small container. Unlike -Xms, this cannot
                     // conflict with a -Xmx from the user.
                     "-XX:NewSize=16m",
-                    // G1's refinement thread would wake an idle member 18 times a second. It shortens no pause here,
-                    // because nearly every write points to a young object, whose card the pause must scan anyway.
-                    "-XX:-G1UseConcRefinement",
-                    // The default wakes a thread four times a second, and a member has few monitors to free.
-                    "-XX:AsyncDeflationInterval=10000",
+
                     // Ten times the defaults, so that a start compiles little of what only a start runs. The methods
                     // that were hot in the training run do not wait for these counts.
                     "-XX:Tier3InvocationThreshold=2000",
                     "-XX:Tier3MinInvocationThreshold=1000",
-                    "-XX:Tier3CompileThreshold=20000",
-                    // The C library keeps the memory that the compilers have freed, unless it is told to return it.
-                    "-XX:TrimNativeHeapInterval=30000"),
-            List.of("bin/lib/compiler.options"),
+                    "-XX:Tier3CompileThreshold=20000"),
+            List.of("bin/lib/compiler.options", "bin/lib/quiet.options"),
             true);
 
     static final Product OPERATOR = new Product(

@@ -1,6 +1,8 @@
 package dev.quorate.images;
 
+import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.Routes;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,6 +17,9 @@ final class ServerTraining {
     private static final int MEMBERS = 3;
     /** Enough for the optimizing compiler to compile what runs once for each request. */
     private static final int ROUNDS_IN_EACH_ROLE = 8;
+
+    /** A member is probed too rarely to compile that code by itself. Together these exceed the image's threshold. */
+    private static final int PROBES_IN_EACH_ROUND = 150;
 
     private ServerTraining() {}
 
@@ -32,30 +37,33 @@ final class ServerTraining {
     private static void run(Program server, Program recorded, Path work) throws Exception {
         var quick = server.with("-Xmx256m", "-XX:TieredStopAtLevel=1");
         var ports = TrainingPorts.allocate(MEMBERS);
-        try (var trainee = new TrainingMember(work, 1, ports);
-                var second = new TrainingMember(work, 2, ports);
-                var third = new TrainingMember(work, 3, ports)) {
+        var certificate = TrainingCertificate.generate("EC", work);
+        try (var trainee = new TrainingMember(work, 1, ports, certificate);
+                var second = new TrainingMember(work, 2, ports, certificate);
+                var third = new TrainingMember(work, 3, ports, certificate);
+                var operator = AdminClient.forIpAddresses(
+                        TrainingProcess.STEP_LIMIT, TrainingProcess.STEP_LIMIT, certificate.context())) {
             var all = List.of(trainee, second, third);
             trainee.start(quick.with("-Dzookeeper.snapCount=1000")); // leaves a snapshot and a log to load
             second.start(quick);
             third.start(quick);
-            load(all, 1);
+            load(all, operator, 1);
             trainee.stop();
             trainee.start(recorded.with("-Dzookeeper.snapCount=15000"));
-            load(all, ROUNDS_IN_EACH_ROLE);
+            load(all, operator, ROUNDS_IN_EACH_ROLE);
 
             var leader = second.leads() ? second : third;
             var follower = leader.equals(second) ? third : second;
             follower.stop();
             trainee.takeOverFrom(leader);
             follower.start(quick);
-            load(all, ROUNDS_IN_EACH_ROLE);
+            load(all, operator, ROUNDS_IN_EACH_ROLE);
             trainee.stop();
         }
     }
 
     /** The first member has half of the clients, and is monitored as in Kubernetes. */
-    private static void load(List<TrainingMember> members, int rounds) throws Exception {
+    private static void load(List<TrainingMember> members, AdminClient operator, int rounds) throws Exception {
         for (var member : members) {
             member.awaitServing();
         }
@@ -65,9 +73,12 @@ final class ServerTraining {
                 .toList();
         for (int round = 0; round < rounds; round++) {
             TrainingLoad.run(addresses);
-            for (String route : List.of(Routes.LIVENESS, Routes.READINESS, Routes.STATUS, Routes.METRICS)) {
-                first.request("GET", route);
+            for (int probe = 0; probe < PROBES_IN_EACH_ROUND; probe++) {
+                first.request("GET", Routes.READINESS);
             }
+            first.request("GET", Routes.LIVENESS);
+            first.request("GET", Routes.METRICS);
+            operator.status(URI.create("https://" + first.adminAddress())).get();
         }
     }
 }

@@ -24,6 +24,7 @@ record ToolTraining(Program server, Program tool) {
             "4 quorate get /training",
             "0 quorate status",
             "0 quorate status -o json",
+            "0 quorate status --admin-cacert WORK/EC.crt",
             "0 quorate members",
             "0 quorate report WORK/report.zip",
             "0 quorate backup WORK/backup.qbk",
@@ -48,7 +49,8 @@ record ToolTraining(Program server, Program tool) {
 
     private void run(Program recorded, List<String> commands, Path work) throws Exception {
         var ports = TrainingPorts.allocate(1);
-        try (var member = new TrainingMember(work, 1, ports);
+        var certificate = TrainingCertificate.generate("EC", work);
+        try (var member = new TrainingMember(work, 1, ports, certificate);
                 var kubernetes = new TrainingApiServer(work, ports.getFirst())) {
             member.start(server.with("-Xmx256m", "-XX:TieredStopAtLevel=1"));
             member.awaitServing();

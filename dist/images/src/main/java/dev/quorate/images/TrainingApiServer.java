@@ -12,20 +12,16 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 
 /**
  * As much of Kubernetes' API as the plugin's training run needs: TLS, one Ensemble with one Pod, and port forwarding to
  * a {@link TrainingMember}. The objects are the resources in {@code kubernetes}, named after their kind in the URL.
  */
 final class TrainingApiServer implements AutoCloseable {
-    private static final String PASSWORD = "training";
     private static final String WEBSOCKET_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int FINAL_BINARY_FRAME = 0x82;
     private static final int TWO_LENGTH_BYTES = 126;
@@ -36,22 +32,15 @@ final class TrainingApiServer implements AutoCloseable {
 
     TrainingApiServer(Path work, TrainingPorts member) throws Exception {
         this.member = member;
-        KeyStore keys = generateKeys(work);
-        var keyManagers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keyManagers.init(keys, PASSWORD.toCharArray());
-        var tls = SSLContext.getInstance("TLS");
-        tls.init(keyManagers.getKeyManagers(), null, null);
-        listener = tls.getServerSocketFactory().createServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
+        var certificate = TrainingCertificate.generate("RSA", work);
+        listener = certificate
+                .context()
+                .getServerSocketFactory()
+                .createServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
         String config = resource("kubeconfig.yaml")
                 .replace("PORT", Integer.toString(listener.getLocalPort()))
-                .replace(
-                        "CERTIFICATE",
-                        pem("CERTIFICATE", keys.getCertificate("api").getEncoded()))
-                .replace(
-                        "PRIVATE_KEY",
-                        pem(
-                                "PRIVATE KEY",
-                                keys.getKey("api", PASSWORD.toCharArray()).getEncoded()));
+                .replace("CERTIFICATE", base64(certificate.certificateFile()))
+                .replace("PRIVATE_KEY", base64(certificate.keyFile()));
         kubeconfig = Files.writeString(work.resolve("kubeconfig"), config);
         inBackground(() -> {
             while (true) {
@@ -65,32 +54,8 @@ final class TrainingApiServer implements AutoCloseable {
         return kubeconfig;
     }
 
-    private static KeyStore generateKeys(Path work) throws Exception {
-        Path file = work.resolve("api.p12");
-        var keytool = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin/keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                "api",
-                "-keyalg",
-                "RSA",
-                "-dname",
-                "CN=api",
-                "-ext",
-                "san=ip:127.0.0.1",
-                "-storepass",
-                PASSWORD,
-                "-keystore",
-                file.toString());
-        new TrainingProcess(keytool, work.resolve("keytool.log")).awaitSuccess();
-        return KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
-    }
-
-    /** Returns a PEM block, encoded once more for a kubeconfig. */
-    private static String pem(String label, byte[] content) {
-        String block = "-----BEGIN %s-----\n%s\n-----END %s-----\n"
-                .formatted(label, Base64.getMimeEncoder().encodeToString(content), label);
-        return Base64.getEncoder().encodeToString(block.getBytes(UTF_8));
+    private static String base64(Path file) throws IOException {
+        return Base64.getEncoder().encodeToString(Files.readAllBytes(file));
     }
 
     private void serve(Socket client) throws IOException, GeneralSecurityException {

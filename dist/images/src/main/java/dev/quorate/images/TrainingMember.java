@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member on the loopback address, for a training run. */
+/** A member on the loopback address, for a training run. Its peers use TLS, as in a Pod. Its admin port accepts both. */
 final class TrainingMember implements AutoCloseable {
     static final String TOKEN = "training";
     private static final String HOST = "127.0.0.1";
@@ -23,7 +23,7 @@ final class TrainingMember implements AutoCloseable {
     private @Nullable TrainingProcess process;
 
     /** @param all the ports of all members, in the order of their ids */
-    TrainingMember(Path work, int id, List<TrainingPorts> all) throws IOException {
+    TrainingMember(Path work, int id, List<TrainingPorts> all, TrainingCertificate certificate) throws IOException {
         folder = work.resolve("member-" + id);
         ports = all.get(id - 1);
         var data = Files.createDirectories(folder.resolve("data"));
@@ -34,6 +34,11 @@ final class TrainingMember implements AutoCloseable {
                 "admin.serverPort=" + ports.admin(),
                 "quorate.adminTokenFile=" + Files.writeString(folder.resolve("admin.token"), TOKEN),
                 "quorate.peerKeyFile=" + Files.writeString(folder.resolve("peer.key"), TOKEN.repeat(8)),
+                "sslQuorum=true",
+                "admin.portUnification=true",
+                "quorate.ssl.quorum.certFile=" + certificate.certificateFile(),
+                "quorate.ssl.quorum.keyFile=" + certificate.keyFile(),
+                "quorate.ssl.quorum.caFile=" + certificate.certificateFile(),
                 "quorate.drainMs=0"));
         for (int other = 1; other <= all.size(); other++) {
             config.add(all.get(other - 1).serverLine(other));
@@ -97,7 +102,7 @@ final class TrainingMember implements AutoCloseable {
     void request(String method, String route) throws IOException {
         ask(
                 ports.admin(),
-                "%s %s HTTP/1.0\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n"
+                "%s %s HTTP/1.1\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n"
                         .formatted(method, route, TOKEN),
                 (int) TrainingProcess.STEP_LIMIT.toMillis());
     }

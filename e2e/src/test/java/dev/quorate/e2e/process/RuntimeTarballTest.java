@@ -79,7 +79,8 @@ class RuntimeTarballTest {
         assertThat(log("quorate-server")).contains(MEMBER_CLASS + FROM_CACHE);
 
         environment.put("QUORATE_CLI_JVM_FLAGS", LOG_CLASSES);
-        assertThat(run("quorate", "get", "/")).contains("org.apache.zookeeper.ZooKeeper" + FROM_CACHE);
+        assertThat(run("quorate", "get", "/"))
+                .contains("org.apache.zookeeper.ZooKeeper" + FROM_CACHE, "picocli.CommandLine" + FROM_CACHE);
         assertThat(run("kubectl-quorate", "status", "--help")).contains("dev.quorate.cli.kube.KubeTarget" + FROM_CACHE);
     }
 

@@ -131,7 +131,7 @@ class StartScriptTest {
     })
     void flagOfTheUserWins(String variable, String flags, String expected) throws Exception {
         Files.writeString(folder.resolve("flags"), "-XX:+UseSerialGC\n-XX:FreqInlineSize=99");
-        for (var file : List.of("compiler.options", "eager-compiler.options")) {
+        for (var file : List.of("compiler.options", "eager-compiler.options", "quiet.options")) {
             Files.copy(Path.of("../bin/lib", file), folder.resolve("bin/lib").resolve(file));
         }
         var java = new ProcessBuilder(Jvm.JAVA).directory(folder.toFile());
