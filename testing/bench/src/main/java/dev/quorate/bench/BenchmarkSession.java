@@ -75,7 +75,7 @@ final class BenchmarkSession {
             }
             Instant prepared = Instant.now();
             var order = new ArrayList<>(sides);
-            int stageRuns = stage == Stage.AGING ? 1 : runs;
+            int stageRuns = stage.runsOnce() ? 1 : runs;
             for (int run = 1; run <= stageRuns; run++) {
                 progress(stage.title() + ": run " + run + " of " + stageRuns);
                 runOnce(rows, order, running);
@@ -193,6 +193,7 @@ final class BenchmarkSession {
         if (recordings == null
                 || contender == null
                 || side.product() == Product.ETCD
+                || stage == Stage.QUIET
                 || stage == Stage.LEADER_CHANGES
                 || stage == Stage.FULL_RESTART
                 || stage == Stage.RUNTIME_RESTART) {

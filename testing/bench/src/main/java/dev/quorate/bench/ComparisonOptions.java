@@ -89,7 +89,9 @@ final class ComparisonOptions {
             throw usage.apply("A comparison needs at least --starts 2, --turns 1 and --turn-ms 1.");
         }
         for (Row row : isSelected() ? rows : List.<Row>of()) {
-            if (!row.figure().hasRatio() || row.stage() == Stage.LARGE_TREE || row.stage() == Stage.AGING) {
+            if (!row.figure().hasRatio()
+                    || row.stage() == Stage.LARGE_TREE
+                    || row.stage().runsOnce()) {
                 throw usage.apply("--compare cannot run the row '" + row.name() + "'. Use --baseline.");
             }
         }

@@ -63,6 +63,9 @@ final class Contenders {
             case RUNTIME_RESTART -> new RestartContender(Members.start(side, 3, withRuntime(side)));
             case START -> new StartContender(side, inPod(side, requireNonNull(pod)));
             case COLD -> new PodContender(side, inPod(side, requireNonNull(pod)), plan);
+            case QUIET ->
+                new QuietContender(
+                        Members.start(side, 3, inPod(side, requireNonNull(pod).withoutCpuLimit())), plan);
             case CAPACITY ->
                 new CapacityContender(side, inPod(side, requireNonNull(pod).withoutCpuLimit()));
             case TREE -> new TreeContender(side, archives.addTo(settings, side), znodes);

@@ -55,7 +55,7 @@ public final class Machine {
     static String describePod(@Nullable Pod pod, Plan plan) {
         return pod == null
                 ? ""
-                : "A Pod has %d MiB and %s CPU. Its windows are %d s, and %d s at a fixed rate or idle.\n"
+                : "A Pod has %d MiB and %s CPU. Its windows are %d s, and %d s at a fixed rate. A quiet Pod has no CPU limit.\n"
                         .formatted(
                                 pod.memoryBytes() >> 20,
                                 pod.cpus(),

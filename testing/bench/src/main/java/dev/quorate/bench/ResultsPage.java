@@ -30,6 +30,10 @@ record ResultsPage(Path file) {
             "runtime-first",
             "runtime-restart-all",
             "start",
+            "idle-cpu",
+            "quiet-cpu",
+            "idle-memory",
+            "quiet-memory",
             "capacity",
             "restart",
             "catch-up");

@@ -204,8 +204,14 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                 cold("cold-watchers", "1,000 watchers after a start, p50", watchers, Figure.P50),
                 cold("cold-tail", "100 writes a second after a start, p99", new Workload.Paced(100), Figure.P99),
                 cold("cold-tls", "new TLS sessions after a start", new Workload.TlsSessions(400), Figure.RATE),
-                cold("idle-memory", "idle member, resident memory", new Workload.Idle(), Figure.MEMORY),
-                cold("idle-cpu", "idle member, CPU", new Workload.Idle(), Figure.CPU),
+                quiet("idle-cpu", "idle member, CPU", Workload.Quiet.IDLE, Figure.CPU),
+                quiet("idle-memory", "idle member, resident memory", Workload.Quiet.IDLE, Figure.MEMORY),
+                quiet("quiet-cpu", "1 write a second, CPU of a member", Workload.Quiet.WRITING, Figure.CPU),
+                quiet(
+                        "quiet-memory",
+                        "resident memory with 50,000 znodes, after a load",
+                        Workload.Quiet.AFTER_LOAD,
+                        Figure.MEMORY),
                 new Row("capacity", "Pod: znodes that fit", Stage.CAPACITY, OnMember.CAPACITY, Figure.ZNODES),
                 new Row("restart", "restart, " + tree, Stage.TREE, OnMember.RESTART, Figure.TIME),
                 new Row("restart-large", "restart, " + largeTree, Stage.LARGE_TREE, OnMember.RESTART, Figure.TIME),
@@ -228,6 +234,10 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
 
     private static Row cold(String name, String title, Workload workload, Figure figure) {
         return new Row(name, "Pod: " + title, Stage.COLD, workload, figure);
+    }
+
+    private static Row quiet(String name, String title, Workload workload, Figure figure) {
+        return new Row(name, "Pod: " + title, Stage.QUIET, workload, figure);
     }
 
     private static Row gap(String name, String title, LeaderChange change) {

@@ -33,6 +33,8 @@ enum Stage {
     START,
     /** A new ensemble for each measurement. */
     COLD,
+    /** Pods without a CPU limit that have little to do. They are young only once, so there is one run. */
+    QUIET,
     /** A new standalone member for each measurement, without a CPU limit. */
     CAPACITY,
     TREE,
@@ -43,12 +45,17 @@ enum Stage {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** Whether the members' age decides the result. */
+    boolean runsOnce() {
+        return this == AGING || this == QUIET;
+    }
+
     boolean hasSlowFsync() {
         return this == SLOW_ORDINARY || this == SLOW_FSYNC || this == ZONES;
     }
 
     /** Whether each member has the limits of a Pod, and Quorate runs from the files of its image. */
     boolean inPod() {
-        return this == START || this == COLD || this == CAPACITY;
+        return this == START || this == COLD || this == QUIET || this == CAPACITY;
     }
 }

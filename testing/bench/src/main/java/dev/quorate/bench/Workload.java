@@ -93,8 +93,15 @@ sealed interface Workload {
     /** Writes at a fixed rate. */
     record Paced(int writesPerSecond) implements Workload {}
 
-    /** No client at all. */
-    record Idle() implements Workload {}
+    /** The phases of a {@link QuietContender}, in their order. */
+    enum Quiet implements Workload {
+        /** No client at all. */
+        IDLE,
+        /** One write a second. */
+        WRITING,
+        /** No client, some time after a flood of writes. */
+        AFTER_LOAD
+    }
 
     /** The removal of the leader while clients of the followers write. */
     enum LeaderChange implements Workload {

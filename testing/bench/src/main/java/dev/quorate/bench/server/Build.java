@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 
 /** Provides the servers' class paths and the C programs from the build of this checkout. */
 public final class Build {
@@ -46,10 +47,13 @@ public final class Build {
 
     /** Returns the argument files that a checkout's {@code bin/quorate-server} chooses on this machine. */
     public static List<Path> compilerOptions(Path checkout) {
-        Path common = checkout.resolve("bin/lib/compiler.options");
-        return Runtime.getRuntime().availableProcessors() > 1
-                ? List.of(common, common.resolveSibling("eager-compiler.options"))
-                : List.of(common);
+        Path folder = checkout.resolve("bin/lib");
+        return Stream.of("compiler.options", "quiet.options", "eager-compiler.options")
+                .filter(name ->
+                        !name.startsWith("eager") || Runtime.getRuntime().availableProcessors() > 1)
+                .map(folder::resolve)
+                .filter(Files::exists)
+                .toList();
     }
 
     /** Builds the releases unless they are cached, and returns the folder that has a subfolder for each version. */

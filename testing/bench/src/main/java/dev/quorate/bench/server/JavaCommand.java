@@ -34,6 +34,9 @@ final class JavaCommand {
             config.add("quorate.adminTokenFile="
                     + Files.writeString(folder.resolve("admin.token"), MemberProcess.ADMIN_TOKEN));
             flags.add("-Dquorate.bind=" + Members.HOST);
+            if (settings.hasPodTls()) {
+                config.addAll(podTlsConfig(folder));
+            }
         } else {
             config.add("admin.enableServer=false");
             // With the default of 50, the kernel drops connection attempts when thousands arrive at once.
@@ -105,6 +108,16 @@ final class JavaCommand {
             }
         }
         return config;
+    }
+
+    private static List<String> podTlsConfig(Path folder) {
+        Path files = Pod.CERTIFICATE.writePem(folder.resolve("tls"));
+        return List.of(
+                "sslQuorum=true",
+                "admin.forceHttps=true",
+                "quorate.ssl.quorum.certFile=" + files.resolve("tls.crt"),
+                "quorate.ssl.quorum.keyFile=" + files.resolve("tls.key"),
+                "quorate.ssl.quorum.caFile=" + files.resolve("ca.crt"));
     }
 
     /** Both products get the same lines. The client port also accepts plain text, for the set-up and for probes. */

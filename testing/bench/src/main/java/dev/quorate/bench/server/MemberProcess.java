@@ -3,6 +3,7 @@ package dev.quorate.bench.server;
 import dev.quorate.testkit.MemberPorts;
 import dev.quorate.testkit.ServerProcess;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -64,6 +65,10 @@ public final class MemberProcess extends ServerProcess {
 
     public String adminAddress() {
         return Members.HOST + ":" + adminPort;
+    }
+
+    InetSocketAddress adminSocket() {
+        return new InetSocketAddress(Members.HOST, adminPort);
     }
 
     public Path config() {

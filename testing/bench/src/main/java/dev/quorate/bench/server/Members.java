@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,6 +50,8 @@ public final class Members implements AutoCloseable {
     private final List<Cgroups.Group> groups = new CopyOnWriteArrayList<>();
     private final List<TcpServer> relays = new CopyOnWriteArrayList<>();
 
+    private volatile @Nullable Monitoring monitoring;
+
     private Members(Path root, @Nullable AllocationAgent agent) {
         this.agent = agent;
         this.root = root;
@@ -73,6 +76,11 @@ public final class Members implements AutoCloseable {
         Members members = launch(side, count, settings);
         try {
             members.awaitServing();
+            if (settings.pod() != null) {
+                var monitoring = new Monitoring();
+                members.monitoring = monitoring;
+                members.processes.forEach(member -> monitoring.add(side.product(), member, settings.hasPodTls()));
+            }
             return members;
         } catch (IOException | InterruptedException | RuntimeException e) {
             members.close();
@@ -204,6 +212,7 @@ public final class Members implements AutoCloseable {
     /** Stops the members with SIGTERM, so that class archives are written, and deletes their directories. */
     @Override
     public void close() {
+        Optional.ofNullable(monitoring).ifPresent(Monitoring::close);
         processes.forEach(MemberProcess::terminate);
         processes.forEach(MemberProcess::awaitExit);
         killAndDelete();

@@ -79,6 +79,11 @@ public record ProcessSettings(
                 dataRoot, heap, jvmFlags, recordings, certificate, launcher, pod, peerDelay, counter);
     }
 
+    /** Whether Quorate gets the TLS of the operator's defaults. */
+    boolean hasPodTls() {
+        return pod != null && certificate == null;
+    }
+
     /** Returns the host at which a member reaches the others. */
     String peerHost() {
         return peerDelay == null ? Members.HOST : Relay.HOST;
