@@ -42,19 +42,11 @@ public final class Launcher {
     /** The image's runtime has this flag from bin/lib/compiler.options. */
     static final String IMAGE_COMPILER_FLAG = "-XX:Tier4InvocationThreshold=20000";
     /** The flags of bin/lib/eager-compiler.options. */
-    static final List<String> EAGER_COMPILER_FLAGS = List.of(
-            "-XX:Tier4InvocationThreshold=600",
-            "-XX:Tier3InvokeNotifyFreqLog=8",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:Tier0ProfileDelayFactor=1",
-            "-XX:Tier2ProfileDelayFactor=1");
+    static final List<String> EAGER_COMPILER_FLAGS =
+            List.of("-XX:Tier4InvocationThreshold=600", "-XX:Tier3InvokeNotifyFreqLog=8");
 
-    private static final List<String> THRESHOLD_FLAGS = List.of(
-            "-XX:Tier4InvocationThreshold=",
-            "-XX:Tier3InvokeNotifyFreqLog=",
-            "-XX:CompileThreshold",
-            "-XX:Tier0ProfileDelayFactor=",
-            "-XX:Tier2ProfileDelayFactor=");
+    private static final List<String> THRESHOLD_FLAGS =
+            List.of("-XX:Tier4InvocationThreshold=", "-XX:Tier3InvokeNotifyFreqLog=", "-XX:CompileThreshold");
 
     private static final Pattern HEAP_SIZE = Pattern.compile("-Xmx(\\d+)([kKmMgGtT]?)");
 
