@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 public record HostRuntime(Path root, Path work) {
     static final String FOLDER = "runtime";
 
-    /** A copy that fits the tool's caches. It precedes the original, which keeps its published checksum. */
-    private static final String PICOCLI = "picocli.jar";
+    /**
+     * A copy that fits the tool's caches. It precedes the original, which keeps its published checksum. A JVM finds the
+     * jars of a moved cache only if their paths begin alike.
+     */
+    private static final String PICOCLI = "lib/cached/picocli.jar";
 
     /** Beyond the images' modules: jcmd, finding a KDC through DNS, PKCS#11 key stores, and the charsets of all locales. */
     private static final List<String> HOST_MODULES =
@@ -62,7 +65,7 @@ public record HostRuntime(Path root, Path work) {
     void trainTool() throws Exception {
         for (Path jar : jars(Product.TOOLS)) {
             if (String.valueOf(jar.getFileName()).startsWith("picocli-")) {
-                OldClasses.convert(jar, cache(PICOCLI));
+                OldClasses.convert(jar, root.resolve(PICOCLI));
             }
         }
         listJars(Product.TOOLS);
@@ -77,7 +80,7 @@ public record HostRuntime(Path root, Path work) {
     }
 
     private Program program(Product product, String mainClass) throws IOException {
-        Stream<Path> first = product.equals(Product.TOOLS) ? Stream.of(cache(PICOCLI)) : Stream.empty();
+        Stream<Path> first = product.equals(Product.TOOLS) ? Stream.of(root.resolve(PICOCLI)) : Stream.empty();
         String classPath = Stream.concat(first, jars(product).stream())
                 .map(jar -> root.relativize(jar).toString())
                 .collect(Collectors.joining(":"));

@@ -12,6 +12,7 @@ import java.net.URLClassLoader;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /**
  * Converts the classes of a jar from Java 5's format to Java 6's, which adds stack maps to the same code. JDK 25 keeps older
@@ -27,6 +28,7 @@ final class OldClasses {
 
     /** Writes a converted copy with the same time. The original must have no dependencies. */
     static void convert(Path original, Path jar) throws IOException {
+        Files.createDirectories(Objects.requireNonNull(jar.getParent()));
         Files.copy(original, jar);
         try (var loader =
                         new URLClassLoader(new URL[] {original.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
