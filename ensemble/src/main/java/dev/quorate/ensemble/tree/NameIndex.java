@@ -80,7 +80,7 @@ final class NameIndex {
     void append(long key, int id) {
         int shard = shard(key);
         int size = sizes[shard]++;
-        if (size == tables[shard].length || tables[shard] == EMPTY) {
+        if (size == 0 || size == tables[shard].length) {
             tables[shard] = Arrays.copyOf(tables[shard], Math.max(INITIAL_CAPACITY, size + size / 2));
         }
         tables[shard][size] = entry(key, id);

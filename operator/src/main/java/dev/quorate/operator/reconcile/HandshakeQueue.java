@@ -37,8 +37,8 @@ final class HandshakeQueue {
     }
 
     private void start(Supplier<CompletableFuture<?>> poll) {
-        var unused = CompletableFuture.supplyAsync(poll, starter)
-                .thenCompose(reply -> reply.copy().orTimeout(maxHoldMs, TimeUnit.MILLISECONDS))
+        var unused = CompletableFuture.completedFuture(poll)
+                .thenComposeAsync(due -> due.get().copy().orTimeout(maxHoldMs, TimeUnit.MILLISECONDS), starter)
                 .whenComplete((_, _) -> onPlaceFree());
     }
 

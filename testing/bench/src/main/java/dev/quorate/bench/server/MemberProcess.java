@@ -68,7 +68,7 @@ public final class MemberProcess extends ServerProcess {
     }
 
     InetSocketAddress adminSocket() {
-        return new InetSocketAddress(Members.HOST, adminPort);
+        return new InetSocketAddress(clientSocket().getAddress(), adminPort);
     }
 
     public Path config() {
