@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,29 +43,15 @@ public record CertificateBundle(
     private static final int PEM_LINE_LENGTH = 64;
     private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(X509Certificate::getNotAfter);
 
-    /** One reconciliation asks for the same two bundles dozens of times. */
-    private static final Map<List<String>, CertificateBundle> RECENT = new ConcurrentHashMap<>();
-
-    private static final int MAX_RECENT = 64;
-
     /**
      * Reads the certificates. The private key is left to {@link #keyEntry}, which costs a signature.
      *
      * @throws GeneralSecurityException if they are missing, damaged or do not belong together
      */
     public static CertificateBundle parse(Secret secret) throws GeneralSecurityException {
-        var files = List.of(data(secret, TlsObjects.CERTIFICATE), data(secret, TlsObjects.CA));
-        CertificateBundle bundle = RECENT.get(files);
-        if (bundle == null) {
-            List<X509Certificate> chain = certificates(secret, TlsObjects.CERTIFICATE);
-            List<X509Certificate> authorities = certificates(secret, TlsObjects.CA);
-            bundle = new CertificateBundle(chain, authorities, issuer(chain, authorities));
-            if (RECENT.size() >= MAX_RECENT) {
-                RECENT.clear();
-            }
-            RECENT.put(files, bundle);
-        }
-        return bundle;
+        List<X509Certificate> chain = certificates(secret, TlsObjects.CERTIFICATE);
+        List<X509Certificate> authorities = certificates(secret, TlsObjects.CA);
+        return new CertificateBundle(chain, authorities, issuer(chain, authorities));
     }
 
     /** Like {@link #parse}, but returns empty for an unusable Secret. */
@@ -101,16 +86,12 @@ public record CertificateBundle(
     }
 
     private static byte[] file(Secret secret, String key) throws CertificateException {
-        return Base64.getDecoder().decode(data(secret, key));
-    }
-
-    private static String data(Secret secret, String key) throws CertificateException {
         String data = Objects.requireNonNullElse(secret.getData(), Map.<String, String>of())
                 .get(key);
         if (data == null) {
             throw new CertificateException("the key " + key + " is missing");
         }
-        return data;
+        return Base64.getDecoder().decode(data);
     }
 
     private static X509Certificate issuer(List<X509Certificate> chain, List<X509Certificate> authorities)
