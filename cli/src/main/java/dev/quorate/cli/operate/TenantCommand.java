@@ -1,6 +1,7 @@
 package dev.quorate.cli.operate;
 
 import dev.quorate.admin.DeleteTenantRequest;
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.SetTenantRequest;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.admin.TenantsResponse;
@@ -133,6 +134,18 @@ public final class TenantCommand extends CliCommand {
 
     private List<TenantReport> reports(List<Admin.Member> members) {
         Admin admin = target().admin();
+        List<String> uncounted = members.getFirst().status().members().stream()
+                .map(MemberStatus.Member::id)
+                .filter(id ->
+                        members.stream().noneMatch(member -> member.status().id() == id))
+                .map(String::valueOf)
+                .toList();
+        if (!uncounted.isEmpty()) {
+            terminal()
+                    .note("Warning: the connections and watches of " + (uncounted.size() == 1 ? "member " : "members ")
+                            + String.join(", ", uncounted)
+                            + " are not counted, because only members that respond and serve are asked");
+        }
         return TenantReport.of(members.stream()
                 .map(member -> Admin.read(
                         member.endpoint(),

@@ -46,6 +46,22 @@ class TenantCommandTest {
     }
 
     @Test
+    void membersWhoseConnectionsAreNotCountedAreNamed(@TempDir Path folder) throws Exception {
+        try (var ensemble = new InProcessEnsemble(folder, 3)) {
+            Cli cli = ensemble.cli();
+            cli.ok("tenant", "solr", "--path", "/solr");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(cli.ok("tenant").err()).isEmpty());
+
+            Cli one = cli.env("QUORATE_ENDPOINTS", ensemble.adminAddress(2));
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(one.ok("tenant", "solr").err())
+                            .contains("the connections and watches of members 1, 3 are not counted"));
+            assertThat(one.ok("tenant").err()).contains("members 1, 3");
+        }
+    }
+
+    @Test
     void tenantIsAdoptedRotatedLockedAndDeleted(@TempDir Path folder) throws Exception {
         String old =
                 Files.writeString(folder.resolve("old"), "the-old-password-1\n").toString();
