@@ -9,6 +9,8 @@ import dev.quorate.crds.RestoreSpec;
 import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.testkit.NeedsLinux;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +63,8 @@ class PluginRestoreTest {
         var unconfirmed = plugin.run("restore", "zk", "--latest");
         assertThat(unconfirmed.exitCode()).isEqualTo(ExitCode.NOT_CONFIRMED.code());
         assertThat(unconfirmed.err())
-                .contains("newest.qbk", "3 hours ago", "every write after", "sessions", "Added: 3 PVCs");
+                .contains("newest.qbk", "3 hours ago", "every write after", "sessions", "Added: 3 PVCs")
+                .doesNotContain("tenants");
         assertThat(plugin.run("restore", "zk", "--backup=failed", "--yes").exitCode())
                 .isEqualTo(ExitCode.CONFLICT.code());
         assertThat(plugin.run("restore", "zk", "--file=s3://backups/a.qbk", "--yes")
@@ -84,6 +87,22 @@ class PluginRestoreTest {
         var file = request("--file=imported.qbk").fromBackup();
         assertThat(file.file()).isEqualTo("imported.qbk");
         assertThat(file.source()).isEqualTo(latest.fromBackup().source());
+    }
+
+    @Test
+    void promptNamesTheLastWriteOfTheBackupAndTheCredentialsThatReturn() {
+        backup("newest", "{ensemble: zk}", "Completed", 3);
+        EnsembleBackup stored = cluster.client()
+                .resources(EnsembleBackup.class)
+                .inNamespace(cluster.namespace())
+                .withName("newest")
+                .require();
+        cluster.ensemble("zk")
+                .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"tenants\":{\"namespaces\":[\"shop\"]}}}");
+
+        assertThat(plugin.run("restore", "zk", "--latest").err())
+                .contains("as of " + stored.getStatus().treeTime() + ", taken 3 hours ago")
+                .contains("Revived: the credentials of tenants");
     }
 
     @Test
@@ -117,7 +136,8 @@ class PluginRestoreTest {
                 metadata: {name: %s, namespace: %s}
                 spec: %s
                 status: {phase: %s, file: %s.qbk, takenAt: '%s', treeTime: '%s', clusterId: present, znodes: 7}
-                """.formatted(name, cluster.namespace(), spec, phase, name, taken, taken), EnsembleBackup.class);
+                """.formatted(name, cluster.namespace(), spec, phase, name, taken, taken.minusSeconds(5)),
+                EnsembleBackup.class);
         EnsembleBackup stored = cluster.client().resource(backup).create();
         stored.setStatus(backup.getStatus());
         cluster.client().resource(stored).updateStatus();

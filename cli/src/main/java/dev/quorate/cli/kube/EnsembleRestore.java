@@ -57,6 +57,11 @@ public final class EnsembleRestore {
                 + record.map(backup -> describe(backup, clusterId))
                         .orElse(", of unknown age, because no EnsembleBackup names it"));
         terminal.note("Lost: every write after that backup, and all sessions with their ephemeral znodes");
+        if (ensemble.getSpec().tenants() != null) {
+            terminal.note(
+                    "Revived: the credentials of tenants that were revoked after that backup. The operator replaces"
+                            + " the passwords from its Secrets once the new member serves. Revoke others again");
+        }
         terminal.note("Kept: the present data on its PVCs. The members stop only once the backup is verified");
         int added =
                 ensemble.getSpec().replicas() * (ensemble.getSpec().storage().log() == null ? 1 : 2);
@@ -121,7 +126,7 @@ public final class EnsembleRestore {
                 && Stream.of(status.file(), status.takenAt(), status.treeTime()).allMatch(Objects::nonNull);
     }
 
-    /** Returns the time from which on writes are missing in a completed backup. */
+    /** Returns the time from which a completed backup's age counts. The tree of a quiet ensemble may be much older. */
     private static Instant stateTime(EnsembleBackup backup) {
         EnsembleBackupStatus status = backup.getStatus();
         return Instant.parse(backup.getSpec().at() == null ? status.takenAt() : status.treeTime());
@@ -143,7 +148,7 @@ public final class EnsembleRestore {
         EnsembleBackupStatus status = backup.getStatus();
         Duration age = Duration.between(stateTime(backup), Instant.now());
         return ", with " + Units.count(Objects.requireNonNullElse(status.znodes(), 0L), "znode") + " as of "
-                + stateTime(backup) + ", "
+                + status.treeTime() + (backup.getSpec().at() == null ? ", taken " : ", ")
                 + (age.toMinutes() < 1
                         ? "less than a minute"
                         : age.toHours() < 2

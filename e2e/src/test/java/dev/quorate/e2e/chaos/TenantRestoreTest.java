@@ -152,10 +152,11 @@ class TenantRestoreTest {
     }
 
     private String awaitEvent(String name) {
-        return await().atMost(LoadedEnsemble.LIMIT)
+        Event event = await().atMost(LoadedEnsemble.LIMIT)
                 .until(() -> events(name), found -> !found.isEmpty())
-                .getFirst()
-                .getMessage();
+                .getFirst();
+        assertThat(event.getType()).isEqualTo("Warning");
+        return event.getMessage();
     }
 
     private void admin(String pod, Object... arguments) {

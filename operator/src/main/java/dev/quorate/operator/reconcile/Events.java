@@ -134,6 +134,11 @@ public final class Events {
         write(event(subject, NORMAL, reason, message, now));
     }
 
+    /** Writes a Warning that is no transition of a condition. */
+    public void warn(HasMetadata subject, String reason, String message, Instant now) {
+        write(event(subject, WARNING, reason, message, now));
+    }
+
     /** Writes a Warning for a condition of any kind of resource. */
     public void warn(HasMetadata subject, Condition condition, Instant now) {
         write(subject, WARNING, condition, now);

@@ -113,7 +113,7 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
                             listed.listing(),
                             namespace -> grants.allows(namespace) && resources.namespaces.isWatched(namespace))
                     .ifPresent(message -> new Events(client)
-                            .inform(
+                            .warn(
                                     live,
                                     StatusReason.CredentialsRestored.name(),
                                     message,
