@@ -28,6 +28,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -103,7 +104,7 @@ final class Rehearsal {
             Decision decision = Planner.plan(observed, skipped);
             if (decision.step() instanceof Step.Action step) {
                 perform(step, decision.rule());
-            } else if (heal() || Diagnosis.of(observed).stream().anyMatch(this::endWait) || joinRollout()) {
+            } else if (heal() || endNextWait() || joinRollout()) {
                 observed = cluster.observe();
             } else {
                 if (steps.stream().noneMatch(Forecast.Action::held)) {
@@ -227,6 +228,13 @@ final class Rehearsal {
                 && holds.add(new Obstacle(
                         "RolloutTurn",
                         "EnsembleRollout " + cluster.spec.rolloutName() + " decides when the members get its image"));
+    }
+
+    /** Clients leave last, because a restart that does not wait for them cannot also switch their TLS mode. */
+    private boolean endNextWait() {
+        return Diagnosis.of(observed).stream()
+                .sorted(Comparator.comparing(problem -> problem.reason() == Reason.SwitchingTls))
+                .anyMatch(this::endWait);
     }
 
     /** Returns whether the problem was a wait, which has now ended. */

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes random fields, and compares each forecast with what the planner then does on the {@link ClusterModel}. */
 @Tag("integration")
@@ -45,6 +47,18 @@ class ForecastPropertyTest {
     @Test
     void forecastEqualsWhatThePlannerThenDoes() {
         Seeds.playAll(0, SEEDS, ForecastPropertyTest::play);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void windowOpensBeforeTheClientsLeave(boolean paused, boolean alsoRestarts) {
+        ClusterModel cluster = ForecastTest.running(3);
+        compare(cluster, SpecChange.set(cluster.spec, "tls", "{clients: Optional}"));
+        EnsembleSpec next = SpecChange.set(
+                SpecChange.set(cluster.spec.toBuilder().paused(paused).build(), "tls", "{}"),
+                "maintenance",
+                "{windows: [{start: '22:00', durationMinutes: 60}]}");
+        compare(cluster, alsoRestarts ? SpecChange.set(next, "restartedAt", "now") : next);
     }
 
     @Test
@@ -115,7 +129,14 @@ class ForecastPropertyTest {
 
         cluster.cutOff.clear();
         actual.apply(next);
+        // A pause or a window may hold only the restart that follows when the clients have left.
+        if (next.paused() && actual.problems(Set.of(Reason.Paused)).isEmpty()) {
+            actual.endWaitForClients();
+        }
         actual.endHold(Reason.Paused, "paused", forecast);
+        if (actual.problems(Set.of(Reason.MaintenanceWindow)).isEmpty()) {
+            actual.endWaitForClients();
+        }
         actual.endHold(Reason.MaintenanceWindow, "maintenance", forecast);
         actual.endWaitForClients();
         assertThat(describe(forecast.steps().stream())).as("%s", forecast).isEqualTo(actual.steps);
@@ -177,6 +198,7 @@ class ForecastPropertyTest {
             assertThat(forecast.holds().stream()
                             .filter(hold -> hold.reason().equals(reason.name()))
                             .findFirst())
+                    .as("%s", forecast)
                     .isEqualTo(holds.stream().filter(hold -> delaysSteps).findFirst());
             if (!holds.isEmpty()) {
                 apply(SpecChange.set(cluster.spec, field, ""));
