@@ -169,16 +169,12 @@ public record QuietPhase(
         return options.has(Fault.SCATTERED_DAMAGE) ? 2 * DiskFaults.MAX_SCATTERED * forceMeanNs : 0;
     }
 
-    /** Waits until every commit is marked on every disk. Reconnecting clients may still cause commits. */
+    /** Waits until every write is marked on every disk. Reconnecting clients and expiries may still cause writes. */
     private void settle() {
-        int committed;
         ensemble.await(
                 "paused members to resume",
                 () -> ensemble.members().stream().noneMatch(member -> member.isPaused() || member.isLogStalled()));
-        do {
-            committed = ensemble.context().invariants().committed().size();
-            ensemble.runFor(DiskFaults.SETTLE_NS + 10 * forceMeanNs);
-        } while (ensemble.context().invariants().committed().size() > committed);
+        ensemble.runUntilNoWriteFor(DiskFaults.SETTLE_NS + 10 * forceMeanNs);
     }
 
     /** Returns the number of elections of each running process. */

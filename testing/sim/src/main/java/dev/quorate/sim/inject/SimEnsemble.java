@@ -36,6 +36,24 @@ public record SimEnsemble(SimContext context, List<SimMember> members, List<SimC
         context.scheduler().runUntil(nowNs() + durationNs);
     }
 
+    /** A write counts from the moment at which one member has it on disk, which can be before its commit. */
+    public void runUntilNoWriteFor(long durationNs) {
+        int committed;
+        List<Long> ends;
+        do {
+            committed = context.invariants().committed().size();
+            ends = durableEnds();
+            runFor(durationNs);
+        } while (context.invariants().committed().size() > committed
+                || !durableEnds().equals(ends));
+    }
+
+    private List<Long> durableEnds() {
+        return members.stream()
+                .map(member -> context.invariants().ledger(member.id()).durableEnd())
+                .toList();
+    }
+
     public void pauseClients(boolean paused) {
         clients.forEach(client -> client.paused(paused));
     }
