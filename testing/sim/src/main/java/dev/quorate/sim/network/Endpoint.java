@@ -392,11 +392,18 @@ final class Endpoint {
         bytesInFlight = 0;
     }
 
-    /** Closes the endpoint because its process has stopped. */
+    /** Closes the endpoint because its process has stopped. Like the server, a peer that is not told waits for the link timeout. */
     void onProcessExit(boolean silently) {
         loseSuffix();
         closed = true;
-        if (!silently) {
+        if (silently) {
+            Endpoint peerEnd = remote();
+            network.scheduler().after(SimHandshake.LINK_TIMEOUT_MS * 1_000_000L, () -> {
+                if (!peerEnd.closed) {
+                    peerEnd.inOrder(peerEnd::onClosed);
+                }
+            });
+        } else {
             send(CodecRoundTrip.Packed.END);
         }
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the server's {@link PeerHandshake} on an {@link Endpoint}, and performs its actions. There is no TLS. */
 final class SimHandshake implements PeerHandshake.Remote {
-    private static final int LINK_TIMEOUT_MS = SettingValues.DEFAULTS.linkTimeoutMs();
+    static final int LINK_TIMEOUT_MS = SettingValues.DEFAULTS.linkTimeoutMs();
 
     private final SimNetwork network;
     private final SimTransport transport;

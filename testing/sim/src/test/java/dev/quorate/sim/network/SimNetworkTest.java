@@ -141,6 +141,19 @@ class SimNetworkTest {
     }
 
     @Test
+    void linkToAMachineThatWentDownClosesAfterTheLinkTimeout() {
+        Node one = new Node(1);
+        new Node(2);
+        scheduler.runUntil(SECOND_NS);
+        network.detach(2, true);
+        long timeoutNs = SECOND_NS + SimHandshake.LINK_TIMEOUT_MS * 1_000_000L;
+        scheduler.runUntil(timeoutNs - 1);
+        assertThat(one.downs).isZero();
+        scheduler.runUntil(timeoutNs + 1);
+        assertThat(one.downs).isOne();
+    }
+
+    @Test
     void messagesArriveInOrder() {
         Node one = new Node(1);
         Node two = new Node(2);
