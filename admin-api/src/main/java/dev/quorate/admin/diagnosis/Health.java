@@ -23,6 +23,10 @@ public record Health(List<Problem> problems, @Nullable Tolerance tolerance) {
         problems.addAll(TwinProblems.of(members));
         if (platform == Platform.HOSTS) {
             problems.addAll(ServerLineProblems.of(members));
+            // The lines then differ because of the other ensemble's data, and applying them would not help.
+            if (problems.stream().anyMatch(problem -> problem.code() == Problem.Code.WrongCluster)) {
+                problems.removeIf(problem -> problem.code() == Problem.Code.ServerLinesNotApplied);
+            }
         }
         problems.addAll(LimitProblems.of(members, platform));
         problems.addAll(RedundancyProblems.of(members, tolerance, platform));

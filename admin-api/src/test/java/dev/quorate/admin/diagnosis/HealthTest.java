@@ -84,6 +84,16 @@ class HealthTest {
     }
 
     @Test
+    void serverLinesOfAnotherEnsembleAreNotToBeApplied() {
+        String lines = "\"serverLines\":{\"listed\":[],\"unapplied\":[1],\"separateTrees\":[],\"refused\":[],"
+                + "\"refusedBy\":[]},";
+        assertThat(only(diagnose(SERVING, SERVING, answer(3, lines))).code()).isEqualTo(Code.ServerLinesNotApplied);
+        assertThat(only(diagnose(SERVING, SERVING, answer(3, lines + "\"clusterId\":\"other\",")))
+                        .code())
+                .isEqualTo(Code.WrongCluster);
+    }
+
+    @Test
     void pausedMemberIsNotSaidToHaveExited() {
         assertThat(only(diagnose(new Silence("request timed out", false))).nextStep())
                 .contains("paused")
