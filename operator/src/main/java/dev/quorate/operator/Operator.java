@@ -17,6 +17,7 @@ import dev.quorate.operator.reconcile.backup.EnsembleJobsReconciler;
 import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.rollout.RolloutReconciler;
 import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
+import dev.quorate.operator.reconcile.tenant.IssuedPasswordReader;
 import dev.quorate.operator.reconcile.tenant.TenantReconciler;
 import dev.quorate.operator.reconcile.tenant.TenantResources;
 import dev.quorate.operator.reconcile.tenant.TenantRevoker;
@@ -139,7 +140,13 @@ public final class Operator implements AutoCloseable {
             controllers.add(framework.register(
                     new TenantRevoker(client, tenants), overrider -> configure(overrider, readable, maxRetry)));
         }
-        var jobs = new EnsembleJobsReconciler(client, settings.toolsImage(), registry, access, reconciler.states());
+        var jobs = new EnsembleJobsReconciler(
+                client,
+                settings.toolsImage(),
+                registry,
+                access,
+                reconciler.states(),
+                new IssuedPasswordReader(client, namespaces)::read);
         if (BackupSupport.isAvailable(client, readable, settings.toolsImage())) {
             controllers.add(framework.register(jobs, overrider -> configure(overrider, readable, maxRetry)));
             controllers.add(framework.register(

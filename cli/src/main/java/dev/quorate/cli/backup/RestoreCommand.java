@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.cli.backup.format.BackupKey;
 import dev.quorate.cli.backup.history.PointInTime;
 import dev.quorate.cli.backup.restore.MemberMemory;
@@ -154,7 +155,10 @@ public class RestoreCommand extends JobCommand {
             }
             OfflineTree tree = backup.completeTree();
             List<Tenant> changed = TenantCredentials.changes(tree, chosen);
-            List<String> notes = TenantCredentials.describe(tree, changed);
+            // The operator replaces its own passwords, and names the other credentials in an Event.
+            List<String> notes = terminal().environment().containsKey(IssuedPasswords.VARIABLE)
+                    ? List.of()
+                    : TenantCredentials.describe(tree, changed);
             files.restore(tree, seenZxid, targetOptions.restoreLevel(tree), changed);
             noteMemory(tree);
             notes.forEach(terminal()::note);

@@ -59,8 +59,8 @@ public final class EnsembleRestore {
         terminal.note("Lost: every write after that backup, and all sessions with their ephemeral znodes");
         if (ensemble.getSpec().tenants() != null) {
             terminal.note(
-                    "Revived: the credentials of tenants that were revoked after that backup. The operator replaces"
-                            + " the passwords from its Secrets once the new member serves. Revoke others again");
+                    "Revived: the credentials of tenants that were added with 'quorate tenant', and revoked after that"
+                            + " backup. An EnsembleTenant gets the passwords that its Secret has now");
         }
         terminal.note("Kept: the present data on its PVCs. The members stop only once the backup is verified");
         int added =

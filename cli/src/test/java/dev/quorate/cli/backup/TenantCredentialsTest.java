@@ -4,6 +4,7 @@ import static dev.quorate.cli.backup.Clients.line;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.admin.SetTenantRequest;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.admin.TenantsResponse;
@@ -147,6 +148,33 @@ class TenantCredentialsTest {
                             .start(line("ls", tenant.path(), "--digest-user", tenant.name(), "--password-file", file))
                             .exits(hasPassword ? ExitCode.OK : ExitCode.DENIED);
                 }
+            }
+        }
+    }
+
+    @Test
+    void operatorsPasswordsReplaceThoseOfTheBackup() throws Exception {
+        Path backup = backUp(List.of(tenant("ns.app", true).withOwner("uid")));
+        String current = "the-current-password";
+        Path issued = Files.writeString(folder.resolve("issued"), "ns.app uid\n");
+        try (var restored = new InProcessEnsemble(folder.resolve("restored"), 0)) {
+            String member = restored.serverLine(1);
+            restored.configure(member);
+            Cli job = new Cli()
+                    .env("QUORATE_TENANT_CREDENTIALS", "drop-issued")
+                    .env(IssuedPasswords.VARIABLE, issued.toString());
+            var restore = line("restore", backup, "--data-dir", restored.dataDir(1), "--member", member);
+            assertThat(job.fails(ExitCode.USAGE, restore)).contains(IssuedPasswords.VARIABLE, "NAME OWNER HASH");
+
+            Files.writeString(issued, "ns.app uid " + TenantSpec.passwordHash("ns.app", current) + "\n");
+            job.ok(restore);
+            restored.start(1);
+            restored.awaitServing();
+            for (String password : List.of(password("ns.app"), current)) {
+                Path file = Files.writeString(folder.resolve("password"), password);
+                restored.cli()
+                        .start(line("ls", "/ns.app", "--digest-user", "ns.app", "--password-file", file))
+                        .exits(password.equals(current) ? ExitCode.OK : ExitCode.DENIED);
             }
         }
     }

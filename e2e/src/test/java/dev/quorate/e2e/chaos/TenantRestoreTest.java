@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.IssuedPasswords;
+import dev.quorate.admin.TenantSpec;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.BackupStorage;
@@ -12,12 +14,15 @@ import dev.quorate.crds.PvcStorage;
 import dev.quorate.crds.RestoreSpec;
 import dev.quorate.e2e.CliRun;
 import dev.quorate.e2e.RestoreResults;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
+import dev.quorate.operator.reconcile.tenant.IssuedPasswordReader;
 import dev.quorate.testkit.NeedsLinux;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -27,12 +32,12 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -84,17 +89,27 @@ class TenantRestoreTest {
 
         String clusterId = Objects.requireNonNull(ensemble.status().clusterId());
         ensemble.change(Serialization.asJson(Map.of("restore", new RestoreSpec(BACKUP, clusterId, null))));
-        String restored = runRestoreJob("zk");
+        Path volume = runRestoreJob("zk");
+        // No member has run on it yet, so the operator cannot have changed it.
+        try (var files = Files.walk(volume)) {
+            Path snapshot = files.filter(file -> file.getFileName().toString().startsWith("snapshot"))
+                    .findFirst()
+                    .orElseThrow();
+            var tenants = OfflineTree.readSnapshotFile(snapshot).tenants();
+            assertThat(Objects.requireNonNull(tenants.named(user)).passwordHashes())
+                    .containsExactly(TenantSpec.passwordHash(user, current));
+        }
+        String restored = finishRestore();
 
         assertThat(awaitEvent("zk")).contains("billing (1 password), " + user + " (x509:CN=shop).");
-        // Less than the period of a tenant's regular check.
-        await().atMost(Duration.ofSeconds(10)).until(() -> reads(restored, user, current, shop.root()));
+        assertThat(reads(restored, user, current, shop.root())).isTrue();
         assertThat(reads(restored, user, leaked, shop.root())).isFalse();
         assertThat(reads(restored, "billing", BY_HAND, "/billing")).isTrue();
 
         // No EnsembleTenant can name a copy without spec.tenants.
         create("copy", "bootstrap: {fromBackup: " + Serialization.asJson(BACKUP) + "}");
-        String copy = runRestoreJob("copy");
+        runRestoreJob("copy");
+        String copy = finishRestore();
         assertThat(awaitEvent("copy")).contains("billing (1 password), " + user + " (x509:CN=shop).");
         assertThat(reads(copy, user, leaked, shop.root())).isFalse();
         assertThat(reads(copy, "billing", BY_HAND, "/billing")).isTrue();
@@ -114,9 +129,8 @@ class TenantRestoreTest {
                 """.formatted(name, cluster.image(), field)).create();
     }
 
-    /** Returns the Pod of the restored member. */
-    private String runRestoreJob(String name) throws IOException {
-        PersistentVolumeClaim pvc = await().atMost(LoadedEnsemble.LIMIT)
+    private PersistentVolumeClaim awaitEmptyPvc() {
+        return await().atMost(LoadedEnsemble.LIMIT)
                 .until(
                         () -> cluster.client().persistentVolumeClaims().list().getItems().stream()
                                 .filter(each ->
@@ -124,6 +138,11 @@ class TenantRestoreTest {
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
+    }
+
+    /** Returns the folder of the PVC. */
+    private Path runRestoreJob(String name) throws IOException {
+        PersistentVolumeClaim pvc = awaitEmptyPvc();
         Ensemble resource = cluster.ensemble(name).require();
         var identity = Objects.requireNonNull(ClusterIdentity.of(pvc));
         Container job = new BackupJobs(new ResourceNames(cluster.namespace(), name), resource.getSpec(), "tools")
@@ -138,10 +157,27 @@ class TenantRestoreTest {
                 .filter(word -> !word.startsWith("--result-file"))
                 .map(word -> word.replaceFirst("^/backups", folder.toString()).replace("=/data", "=" + volume))
                 .toArray();
-        CliRun.of(job.getEnv().stream().collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue)), arguments)
-                .assertExit(ExitCode.OK);
+        Set<String> watched = Set.of(cluster.namespace(), shop.namespace());
+        Path passwords = Files.writeString(
+                folder.resolve("issued"),
+                new IssuedPasswordReader(cluster.client(), new WatchedNamespaces(watched, watched))
+                        .read(resource)
+                        .text());
+        Map<String, String> environment = job.getEnv().stream()
+                .collect(Collectors.toMap(
+                        EnvVar::getName,
+                        each -> each.getName().equals(IssuedPasswords.VARIABLE)
+                                ? passwords.toString()
+                                : each.getValue()));
+        CliRun.of(environment, arguments).assertExit(ExitCode.OK);
+        return volume;
+    }
+
+    /** Returns the Pod of the restored member. */
+    private String finishRestore() {
+        PersistentVolumeClaim pvc = awaitEmptyPvc();
         RestoreResults.recordSuccess(cluster.client(), pvc, BACKUP.file());
-        return name + "-" + identity.initialMembers().getFirst();
+        return pvc.getMetadata().getName().substring("data-".length());
     }
 
     private List<Event> events(String name) {

@@ -81,8 +81,8 @@ public final class NewDataDir implements Closeable {
         // Histories that differ must not share their zxids.
         String variant = raise(state, level)
                 + changedTenants.stream()
-                        .map(tenant ->
-                                " " + tenant.name() + "/" + tenant.identities().size())
+                        .map(tenant -> " " + tenant.name() + "/"
+                                + tenant.identities().size() + String.join("", tenant.passwordHashes()))
                         .collect(Collectors.joining());
         long epoch = RestoreEpoch.after(
                 Zxid.epoch(Math.max(state.lastZxid(), seenZxid)), derive(state, key, "epoch" + variant));

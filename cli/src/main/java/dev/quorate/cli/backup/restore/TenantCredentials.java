@@ -1,11 +1,15 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Tenant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,20 +43,29 @@ public final class TenantCredentials {
     }
 
     /** Returns what becomes of each tenant, or null if the user has not chosen. */
-    public @Nullable UnaryOperator<TenantSpec> chosen(Map<String, String> environment) {
+    public @Nullable UnaryOperator<TenantSpec> chosen(Map<String, String> environment) throws IOException {
         String text = Objects.requireNonNullElse(choice, environment.getOrDefault(VARIABLE, ""));
         return switch (text) {
             case "" -> null;
             case "keep" -> tenant -> tenant;
             case "drop" -> TenantSpec::locked;
-            case "drop-issued" -> tenant -> tenant.owner().isPresent() ? tenant.withoutPasswords() : tenant;
+            case "drop-issued" -> issued(environment)::applyTo;
             default ->
                 throw CliException.usage(
                         (isGiven() ? NAME : VARIABLE) + " is '" + text + "': expected keep, drop or drop-issued");
         };
     }
 
-    /** Returns the tenants that lose credentials, as they are afterward. It fails if a choice is needed and missing. */
+    private static IssuedPasswords issued(Map<String, String> environment) throws IOException {
+        String file = environment.get(IssuedPasswords.VARIABLE);
+        try {
+            return file == null ? IssuedPasswords.NONE : IssuedPasswords.parse(Files.readString(Path.of(file)));
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage(IssuedPasswords.VARIABLE + " is '" + file + "': " + e.getMessage());
+        }
+    }
+
+    /** Returns the tenants whose credentials change, as they are afterward. It fails if a choice is needed and missing. */
     public static List<Tenant> changes(OfflineTree tree, @Nullable UnaryOperator<TenantSpec> chosen) {
         List<Tenant> open = tree.tenants().all().stream()
                 .filter(tenant -> credentials(tenant).hasCredentials())

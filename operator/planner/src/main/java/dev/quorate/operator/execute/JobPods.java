@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 public record JobPods(ClusterApi api, ObjectMeta owner, JobSpec job) {
     /** Returns the first ServiceAccount, Secret or key of a Secret that the Pod needs and that does not exist. */
     public Optional<String> missingObject() {
+        return missingObject(null);
+    }
+
+    /** @param ownSecret one that the caller creates afterward */
+    Optional<String> missingObject(@Nullable String ownSecret) {
         PodSpec pod = job.getTemplate().getSpec();
         String account = pod.getServiceAccountName();
         if (account != null && !account.isEmpty() && api.get(ServiceAccount.class, account) == null) {
@@ -33,6 +38,7 @@ public record JobPods(ClusterApi api, ObjectMeta owner, JobSpec job) {
         }
         Stream<String> mounted = pod.getVolumes().stream()
                 .flatMap(volume -> Stream.ofNullable(volume.getSecret()))
+                .filter(source -> ownSecret == null || !ownSecret.equals(source.getSecretName()))
                 .flatMap(source -> missing(source.getSecretName(), source.getItems()).stream());
         Stream<String> variables = pod.getContainers().stream()
                 .flatMap(container -> container.getEnvFrom().stream())

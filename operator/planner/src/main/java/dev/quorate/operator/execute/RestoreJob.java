@@ -2,6 +2,7 @@ package dev.quorate.operator.execute;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.access.AccessCheck;
@@ -15,6 +16,7 @@ import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.observe.SchedulingFailure;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,7 @@ public final class RestoreJob {
     private final Ensemble ensemble;
     private final BackupJobs jobs;
     private final AccessCheck access;
+    private final Function<Ensemble, IssuedPasswords> passwords;
     private final List<PersistentVolumeClaim> pvcs;
     private final @Nullable Job found;
     private final Optional<JobProgress> own;
@@ -51,6 +55,7 @@ public final class RestoreJob {
     /**
      * Reads the live Ensemble and Job.
      *
+     * @param passwords reads those of the tenants, right before a Job is created
      * @param pvcs the ensemble's live PVCs
      */
     public RestoreJob(
@@ -59,12 +64,14 @@ public final class RestoreJob {
             Owner owner,
             String toolsImage,
             AccessCheck access,
+            Function<Ensemble, IssuedPasswords> passwords,
             List<PersistentVolumeClaim> pvcs,
             Instant now) {
         var live = new LiveObjects(api, names, owner);
         this.api = api;
         this.owner = owner;
         this.access = access;
+        this.passwords = passwords;
         this.pvcs = pvcs;
         this.ensemble = live.ensemble();
         if (ensemble.getSpec() == null) {
@@ -173,27 +180,41 @@ public final class RestoreJob {
 
     private void create(PersistentVolumeClaim pvc, Job wanted, String hash) {
         var pods = new JobPods(api, wanted.getMetadata(), wanted.getSpec());
-        Optional<String> missing = pods.missingObject();
+        Optional<String> missing = pods.missingObject(jobs.names().restorePasswords(owner.uid()));
         if (missing.isPresent()) {
             mark(pvc, JobProgress.cannotStart(wanted, missing.get()));
             return;
         }
+        if (jobs.spec().tenants() != null) {
+            Secret secret = jobs.restorePasswords(owner, passwords.apply(ensemble));
+            if (isRefused(pvc, "the Job's Secret", () -> api.apply(secret, null))) {
+                return;
+            }
+        }
         pods.adaptToOpenShift(jobs.spec().podTemplate());
         wanted.getSpec().setSuspend(Labels.isStaged(pvc) ? true : null);
+        Job job = wanted.edit()
+                .editMetadata()
+                .addToAnnotations(Labels.INPUT_HASH, hash)
+                .endMetadata()
+                .build();
+        if (!isRefused(pvc, "the Job", () -> api.create(job))) {
+            mark(pvc, Labels.RESTORE_PENDING);
+        }
+    }
+
+    /** Makes a write, and reports a refusal on the PVC. */
+    private boolean isRefused(PersistentVolumeClaim pvc, String object, Runnable write) {
         try {
-            api.create(wanted.edit()
-                    .editMetadata()
-                    .addToAnnotations(Labels.INPUT_HASH, hash)
-                    .endMetadata()
-                    .build());
+            write.run();
+            return false;
         } catch (KubernetesClientException e) {
             if (!ClusterApi.isRefusal(e) || e.getStatus() == null) {
                 throw e;
             }
-            mark(pvc, "The API server refused the Job: " + ClusterApi.message(e));
-            return;
+            mark(pvc, "The API server refused " + object + ": " + ClusterApi.message(e));
+            return true;
         }
-        mark(pvc, Labels.RESTORE_PENDING);
     }
 
     private void follow(
@@ -254,6 +275,8 @@ public final class RestoreJob {
         } else if (!progress.job().isMarkedForDeletion()) {
             tracker.recordJob(null);
             api.delete(progress.job());
+            Optional.ofNullable(api.get(Secret.class, jobs.names().restorePasswords(owner.uid())))
+                    .ifPresent(api::delete);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.operator.plan;
 
 import static dev.quorate.operator.plan.ClusterModel.check;
 
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.BackupStorage;
 import dev.quorate.crds.PvcStorage;
@@ -158,7 +159,15 @@ final class ModelRestore {
         cluster.api.run(() -> {
             var access = new AccessCheck(cluster.policy, name -> Optional.empty());
             var pvcs = cluster.allPvcs().map(ModelPvc::object).toList();
-            new RestoreJob(cluster.api, ClusterModel.NAMES, cluster.owner, toolsImage, access, pvcs, cluster.now())
+            new RestoreJob(
+                            cluster.api,
+                            ClusterModel.NAMES,
+                            cluster.owner,
+                            toolsImage,
+                            access,
+                            ensemble -> IssuedPasswords.NONE,
+                            pvcs,
+                            cluster.now())
                     .advance(message -> {});
             afterPass();
         });

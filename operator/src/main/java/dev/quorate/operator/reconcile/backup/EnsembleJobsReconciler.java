@@ -1,5 +1,6 @@
 package dev.quorate.operator.reconcile.backup;
 
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.crds.BackupSpec;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +71,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
     private final BackupMetrics metrics;
     private final AccessCheck access;
     private final EnsembleStates states;
+    private final Function<Ensemble, IssuedPasswords> passwords;
     private final IgnoredRestores ignoredRestores = new IgnoredRestores(this::exists);
     private volatile @Nullable ResourceCache<Ensemble> ensembles;
 
@@ -77,7 +80,9 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
             String toolsImage,
             CollectorRegistry registry,
             AccessCheck access,
-            EnsembleStates states) {
+            EnsembleStates states,
+            Function<Ensemble, IssuedPasswords> passwords) {
+        this.passwords = passwords;
         this.access = access;
         this.states = states;
         this.client = client;
@@ -155,7 +160,7 @@ public final class EnsembleJobsReconciler implements Reconciler<Ensemble> {
                         .anyMatch(pvc -> Labels.annotation(pvc, Labels.RESTORE).isPresent())) {
             try {
                 // The old members of spec.restore still serve, so their backups continue.
-                if (new RestoreJob(api, names, owner, toolsImage, access, pvcs, now())
+                if (new RestoreJob(api, names, owner, toolsImage, access, passwords, pvcs, now())
                                 .advance(message -> onRestored(ensemble, message))
                         && !requested) {
                     return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(RESTORE_POLL);

@@ -82,7 +82,7 @@ public final class TenantResources {
                 && read(EnsembleTenant.class, id, tenants).filter(uses).isEmpty();
     }
 
-    private static boolean names(EnsembleTenant tenant, ResourceNames ensemble) {
+    static boolean names(EnsembleTenant tenant, ResourceNames ensemble) {
         return (ensemble.namespace() + "/" + ensemble.ensemble())
                 .equals(tenant.getSpec().ensemble());
     }

@@ -3,6 +3,7 @@ package dev.quorate.operator.reconcile.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
@@ -13,6 +14,7 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.RestoreSpec;
+import dev.quorate.crds.TenantsSpec;
 import dev.quorate.operator.access.AccessCheck;
 import dev.quorate.operator.access.AccessPolicy;
 import dev.quorate.operator.act.KubernetesApi;
@@ -23,11 +25,13 @@ import dev.quorate.operator.desired.backup.RestoreRequest;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.BindingSecret;
 import dev.quorate.operator.execute.JobProgress;
 import dev.quorate.operator.execute.RestoreJob;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -56,6 +60,9 @@ class JobStartTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final Owner OWNER = new Owner("zk", "cr");
     private static final String STORAGE = "{s3: {bucket: good}}";
+
+    private static final IssuedPasswords PASSWORDS =
+            new IssuedPasswords(List.of(new IssuedPasswords.Entry("shop.app", "uid", List.of("hash"))));
 
     /** The bodies of all writes except dry runs, after their methods. */
     private final List<String> writes = new CopyOnWriteArrayList<>();
@@ -120,6 +127,34 @@ class JobStartTest {
         assertThat(obstacle(ensemble, NOW)).contains("gone does not exist");
         restore(ensemble);
         assertThat(writes).singleElement().asString().contains("gone does not exist");
+    }
+
+    @Test
+    void passwordsOfTenantsComeAndGoWithTheRestoreJob() {
+        Ensemble ensemble = ensemble(STORAGE, "");
+        ensemble.setSpec(ensemble.getSpec().toBuilder()
+                .tenants(TenantsSpec.of(List.of("shop")))
+                .build());
+        restore(ensemble);
+        String secret = writes.get(0).substring("PATCH ".length());
+        String job = writes.get(1).substring("POST ".length());
+        assertThat(secret).contains("zk-restore-cr", BindingSecret.encode(PASSWORDS.text()));
+        assertThat(job).contains("zk-restore-cr", IssuedPasswords.VARIABLE).doesNotContain("shop.app");
+
+        writes.clear();
+        objects.put("zk-restore-cr", stored(secret, "secret"));
+        objects.put("zk-restore", stored(job, "job"));
+        restore(ensemble, pvc("1", "", NOW));
+        assertThat(writes).hasSize(2).allMatch(write -> write.startsWith("DELETE"));
+        assertThat(writes.getLast()).contains("\"resourceVersion\":\"secret\"");
+    }
+
+    private static String stored(String json, String version) {
+        var object = Serialization.unmarshal(json, GenericKubernetesResource.class);
+        object.getMetadata().setUid(version);
+        object.getMetadata().setResourceVersion(version);
+        object.getMetadata().setCreationTimestamp(NOW.toString());
+        return Serialization.asJson(object);
     }
 
     @Test
@@ -386,7 +421,8 @@ class JobStartTest {
     private void restore(Ensemble ensemble, PersistentVolumeClaim pvc) {
         objects.put("zk", Serialization.asJson(ensemble));
         objects.put("data-zk-1", Serialization.asJson(pvc));
-        new RestoreJob(cluster(), NAMES, OWNER, "tools", access, List.of(pvc), NOW).advance(restored -> {});
+        new RestoreJob(cluster(), NAMES, OWNER, "tools", access, live -> PASSWORDS, List.of(pvc), NOW)
+                .advance(restored -> {});
     }
 
     private KubernetesApi cluster() {

@@ -1,5 +1,6 @@
 package dev.quorate.operator.desired.backup;
 
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.crds.BackupSource;
 import dev.quorate.crds.BackupSpec;
 import dev.quorate.crds.BackupStorage;
@@ -10,7 +11,9 @@ import dev.quorate.operator.desired.config.ServerConfig;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Copy;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.desired.network.BindingSecret;
 import dev.quorate.operator.desired.network.ServiceTemplates;
 import dev.quorate.operator.desired.pod.PodNamespace;
 import dev.quorate.operator.desired.storage.LogVolumes;
@@ -18,6 +21,8 @@ import dev.quorate.operator.desired.tls.TlsObjects;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -26,6 +31,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +47,8 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
 
     public static final String PRUNE = "prune";
     public static final String RESTORE = "restore";
+
+    private static final String PASSWORDS = "passwords";
 
     /** The subfolder of scheduled backups. Retention looks nowhere else. */
     public static final String SCHEDULED_FOLDER = "scheduled/";
@@ -176,17 +184,26 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
             arguments.add("--data-log-dir=" + LogVolumes.directory(identity));
         }
         arguments.addAll(pod.keyOptions());
-        // Without spec.tenants, no Secret replaces the issued passwords. With it, an application whose password is
-        // unchanged must not fail its first login. An older tools image ignores the variable.
-        Container container = pod.container(RESTORE, arguments)
-                .edit()
-                .addToEnv(
-                        new EnvVar("QUORATE_TENANT_CREDENTIALS", spec.tenants() == null ? "drop-issued" : "keep", null))
-                .build();
+        // An older tools image ignores these variables, and would refuse options.
+        var variables = new ArrayList<>(List.of(new EnvVar("QUORATE_TENANT_CREDENTIALS", "drop-issued", null)));
+        if (spec.tenants() != null) {
+            String file = pod.mountSecret("tenants", names.restorePasswords(owner.getUid()), PASSWORDS);
+            variables.add(new EnvVar(IssuedPasswords.VARIABLE, file, null));
+        }
+        Container container =
+                pod.container(RESTORE, arguments).edit().addAllToEnv(variables).build();
         JobSpec job = pod.job(List.of(container));
         // Most volumes are provisioned where their first Pod runs.
         job.getTemplate().getSpec().setAffinity(RestorePlacement.affinity(names, spec, id));
         return job(pod, names.restoreJob(), owner, job);
+    }
+
+    /** Returns the Secret that the restore Job of an Ensemble with {@code spec.tenants} mounts. */
+    public Secret restorePasswords(Owner owner, IssuedPasswords passwords) {
+        return BindingSecret.notInBackups(new SecretBuilder()
+                .withMetadata(owner.metadata(names, names.restorePasswords(owner.uid())))
+                .withData(Map.of(PASSWORDS, BindingSecret.encode(passwords.text())))
+                .build());
     }
 
     public static String clusterIdOption(String clusterId) {

@@ -89,6 +89,11 @@ public record ResourceNames(String namespace, String ensemble) {
         return ensemble + "-restore";
     }
 
+    /** The Secret with the tenants' passwords for that Job. The Ensemble's uid keeps it apart from users' Secrets. */
+    public String restorePasswords(String uid) {
+        return restoreJob() + "-" + uid;
+    }
+
     public String networkPolicy() {
         return ensemble + "-members";
     }

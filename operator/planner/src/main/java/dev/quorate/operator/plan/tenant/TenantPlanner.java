@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan.tenant;
 
+import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.crds.BindingStatus;
 import dev.quorate.crds.Condition;
@@ -72,6 +73,23 @@ public final class TenantPlanner {
                                     + " operator does not modify it. Give this resource another name, or ask the owner of the Secret to remove it"));
         }
         return obstacle(state, grants, served).orElseGet(() -> provide(state, grants, served, newPassword));
+    }
+
+    /** Returns the passwords that a restored ensemble may accept for the resource. It needs no member. */
+    public static Optional<IssuedPasswords.Entry> issuedPasswords(TenantState state) {
+        String user = state.name().user();
+        return state.ownSecret()
+                .filter(secret -> state.metadata().getDeletionTimestamp() == null
+                        && denial(state).isEmpty())
+                .map(secret -> hashes(user, secret))
+                .filter(hashes -> !hashes.isEmpty())
+                .map(hashes -> new IssuedPasswords.Entry(user, state.namespaceUid(), hashes));
+    }
+
+    private static List<String> hashes(String user, TenantSecret secret) {
+        return secret.passwords().stream()
+                .map(password -> TenantSpec.passwordHash(user, password))
+                .toList();
     }
 
     private static boolean hasFinalizer(TenantState state) {
@@ -203,9 +221,7 @@ public final class TenantPlanner {
                         user,
                         path,
                         state.entry().map(entry -> entry.spec().identities()).orElse(List.of()),
-                        secret.passwords().stream()
-                                .map(password -> TenantSpec.passwordHash(user, password))
-                                .toList(),
+                        hashes(user, secret),
                         limits.limits())
                 .withOwner(state.namespaceUid());
     }
