@@ -100,9 +100,9 @@ class ForecastPropertyTest {
                 next = made.getLast().applyTo(next);
             }
             // No member can tell the size of a hibernated tree, or its voters, and a forecast says so.
-            if (cluster.pods.isEmpty()
-                    && cluster.members().size() == cluster.spec.replicas()
-                    && cluster.voters.size() != cluster.spec.voters()) {
+            if (cluster.pods.isEmpty() && !hasAssumedVoters(cluster)) {
+                assertThat(ModelExport.forecast(cluster, next).notChecked())
+                        .anyMatch(text -> text.contains("which of them vote"));
                 return;
             }
             cluster.treePercent = cluster.pods.isEmpty() ? 0 : random.nextInt(60);
@@ -112,6 +112,13 @@ class ForecastPropertyTest {
             }
             compare(cluster, next);
         }
+    }
+
+    /** Without a leader, a forecast assumes that the lowest ids vote, and as many as the spec asks for. */
+    private static boolean hasAssumedVoters(ClusterModel cluster) {
+        List<Integer> members = cluster.members().stream().sorted().toList();
+        return cluster.voters.containsAll(members.subList(0, cluster.voters.size()))
+                && (members.size() != cluster.spec.replicas() || cluster.voters.size() == cluster.spec.voters());
     }
 
     /** Compares the steps up to the first hold. Then it ends the holds, and compares all. */
