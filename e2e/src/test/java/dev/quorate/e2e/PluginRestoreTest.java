@@ -102,7 +102,7 @@ class PluginRestoreTest {
 
         assertThat(plugin.run("restore", "zk", "--latest").err())
                 .contains("as of " + stored.getStatus().treeTime() + ", taken 3 hours ago")
-                .contains("Revived: the credentials of tenants");
+                .contains("Revived: credentials that you added", "Passwords: each EnsembleTenant");
     }
 
     @Test

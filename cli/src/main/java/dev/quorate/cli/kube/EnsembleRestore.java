@@ -58,9 +58,8 @@ public final class EnsembleRestore {
                         .orElse(", of unknown age, because no EnsembleBackup names it"));
         terminal.note("Lost: every write after that backup, and all sessions with their ephemeral znodes");
         if (ensemble.getSpec().tenants() != null) {
-            terminal.note(
-                    "Revived: the credentials of tenants that were added with 'quorate tenant', and revoked after that"
-                            + " backup. An EnsembleTenant gets the passwords that its Secret has now");
+            terminal.note("Revived: credentials that you added with 'quorate tenant' and revoked after that backup");
+            terminal.note("Passwords: each EnsembleTenant gets those that its Secret has when the restore starts");
         }
         terminal.note("Kept: the present data on its PVCs. The members stop only once the backup is verified");
         int added =
