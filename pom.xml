@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>A ZooKeeper-compatible coordination service and the Kubernetes operator that runs it.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
   </parent>
   <artifactId>admin-api</artifactId>
   <description>The records of a member's admin HTTP API, a typed client for it, and the version of this build.</description>

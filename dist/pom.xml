@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
   </parent>
   <artifactId>dist</artifactId>
   <description>The tarball, with -Pruntime the one that has a Java runtime, and with -Pimages the other files of a release.</description>

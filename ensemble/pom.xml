@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
   </parent>
   <artifactId>ensemble</artifactId>
   <description>The server: ZAB, the znode tree, storage, the client protocol, admin HTTP.</description>

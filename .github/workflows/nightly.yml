@@ -33,6 +33,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # the arm64 runner has no conda
         with:
           init-shell: none
+      - name: Start from the results of earlier nights
+        run: |
+          if git rev-parse --quiet --verify origin/nightly-results; then
+            mkdir -p .ci/logs
+            git show origin/nightly-results:results.tsv >.ci/logs/results.tsv
+          fi
       - run: ${{ matrix.command }}
       - name: Collect the logs of failed tests
         if: failure() || cancelled()
@@ -43,7 +49,6 @@ jobs:
           name: reports-${{ matrix.runner }}
           include-hidden-files: true
           path: |
-            .ci/results.tsv
             .ci/logs
             target/logs.tar.gz
   # The next night chooses its parts by these results. The tests themselves get no right to write.
@@ -62,9 +67,10 @@ jobs:
           name: reports-ubuntu-24.04
           path: ${{ runner.temp }}/reports
       - run: |
-          cp "$RUNNER_TEMP/reports/.ci/results.tsv" .ci
+          git switch nightly-results || git switch --orphan nightly-results
+          cp "$RUNNER_TEMP/reports/.ci/logs/results.tsv" .
+          git add results.tsv
           git config user.name 'github-actions[bot]'
           git config user.email '41898282+github-actions[bot]@users.noreply.github.com'
-          git commit --message 'Record the nightly results' .ci/results.tsv
-          git pull --rebase
-          git push
+          git commit --allow-empty --message 'Record the nightly results'
+          git push origin nightly-results

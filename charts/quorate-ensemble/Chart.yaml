@@ -2,7 +2,7 @@ apiVersion: v2
 name: quorate-ensemble
 description: One ensemble of Quorate, a ZooKeeper-compatible coordination service. It needs the chart quorate-operator.
 type: application
-version: 0.10.0
+version: 0.11.0
 kubeVersion: ">=1.30.0-0"
 keywords: [zookeeper, coordination, consensus]
 annotations:

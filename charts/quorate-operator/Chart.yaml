@@ -2,8 +2,8 @@ apiVersion: v2
 name: quorate-operator
 description: The operator that runs Quorate, a ZooKeeper-compatible coordination service
 type: application
-version: 0.10.0
-appVersion: 0.10.0
+version: 0.11.0
+appVersion: 0.11.0
 kubeVersion: ">=1.30.0-0"
 keywords: [zookeeper, coordination, consensus, operator]
 annotations:

@@ -12,7 +12,7 @@ spec:
       # imagePullSecrets: [{name: registry}]
       containers:
         - name: client
-          image: REGISTRY/tools:0.10.0 # CHANGE: your registry
+          image: REGISTRY/tools:0.11.0 # CHANGE: your registry
           args: [stat, /, --cacert, /etc/zk/ca.crt]
           env:
             - name: QUORATE_SERVER

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sim</artifactId>
@@ -24,6 +24,11 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

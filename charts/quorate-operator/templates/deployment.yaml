@@ -7,16 +7,6 @@ metadata:
     {{- include "operator.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicaCount }}
-  {{- /* A standby of 0.9.0 that takes over can repeat a failed restore. Under Argo CD the installed release is unknown. */}}
-  {{- $installed := dict }}
-  {{- if .Release.IsUpgrade }}
-  {{- $installed = lookup "apps/v1" "Deployment" .Release.Namespace (include "operator.fullname" .) }}
-  {{- end }}
-  {{- if eq (dig "metadata" "labels" "app.kubernetes.io/version" "0.9.0" $installed) "0.9.0" }}
-  strategy:
-    rollingUpdate:
-      maxUnavailable: 100%
-  {{- end }}
   selector:
     matchLabels:
       {{- include "operator.selector" . | nindent 6 }}

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-system-quorate-quorate-operator"
 rules:
 - apiGroups:
@@ -209,8 +209,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
   name: "quorate-system-quorate-quorate-operator-edit"
@@ -238,8 +238,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
     servicebinding.io/controller: "true"
   name: "quorate-system-quorate-quorate-operator-service-bindings"
 rules:
@@ -262,8 +262,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -303,8 +303,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-system-quorate-quorate-operator"
 roleRef:
   apiGroup: "rbac.authorization.k8s.io"
@@ -324,15 +324,12 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 spec:
   replicas: 1
-  strategy:
-    rollingUpdate:
-      maxUnavailable: "100%"
   selector:
     matchLabels:
       app.kubernetes.io/name: "quorate-operator"
@@ -346,8 +343,8 @@ spec:
         app.kubernetes.io/managed-by: "Helm"
         app.kubernetes.io/name: "quorate-operator"
         app.kubernetes.io/part-of: "quorate"
-        app.kubernetes.io/version: "0.10.0"
-        helm.sh/chart: "quorate-operator-0.10.0"
+        app.kubernetes.io/version: "0.11.0"
+        helm.sh/chart: "quorate-operator-0.11.0"
     spec:
       serviceAccountName: "quorate-quorate-operator"
       automountServiceAccountToken: true
@@ -361,7 +358,7 @@ spec:
           type: "RuntimeDefault"
       containers:
       - name: "operator"
-        image: "quorate/operator:0.10.0"
+        image: "quorate/operator:0.11.0"
         imagePullPolicy: "Never"
         env:
         - name: "QUORATE_NAMESPACES"
@@ -379,9 +376,9 @@ spec:
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
         - name: "QUORATE_SERVER_IMAGE"
-          value: "quorate/ensemble:0.10.0"
+          value: "quorate/ensemble:0.11.0"
         - name: "QUORATE_TOOLS_IMAGE"
-          value: "quorate/tools:0.10.0"
+          value: "quorate/tools:0.11.0"
         - name: "QUORATE_RESTRICTIONS"
           value: "{\"backupDestinations\":[],\"forbiddenFields\":[],\"ownSecrets\"\
             :[],\"ownServiceAccounts\":[\"quorate-quorate-operator\",\"quorate-quorate-operator-ensemble\"\
@@ -464,8 +461,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-members"
   namespace: "quorate-system"
 spec:
@@ -492,8 +489,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 rules:
@@ -523,8 +520,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 rules:
@@ -562,8 +559,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 roleRef:
@@ -584,8 +581,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 roleRef:
@@ -606,8 +603,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 automountServiceAccountToken: false
@@ -624,8 +621,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "claim-policy.quorate.dev"
 spec:
   failurePolicy: "Fail"
@@ -664,8 +661,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "size-policy.quorate.dev"
 spec:
   failurePolicy: "Ignore"
@@ -704,8 +701,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "claim-policy.quorate.dev"
 spec:
   policyName: "claim-policy.quorate.dev"
@@ -724,8 +721,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "size-policy.quorate.dev"
 spec:
   policyName: "size-policy.quorate.dev"

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
   name: "quorate-system-quorate-quorate-operator-edit"
@@ -37,8 +37,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-system-quorate-quorate-operator-nodes"
 rules:
 - apiGroups:
@@ -75,8 +75,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
     servicebinding.io/controller: "true"
   name: "quorate-system-quorate-quorate-operator-service-bindings"
 rules:
@@ -99,8 +99,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -140,8 +140,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-system-quorate-quorate-operator-nodes"
 roleRef:
   apiGroup: "rbac.authorization.k8s.io"
@@ -161,15 +161,12 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 spec:
   replicas: 2
-  strategy:
-    rollingUpdate:
-      maxUnavailable: "100%"
   selector:
     matchLabels:
       app.kubernetes.io/name: "quorate-operator"
@@ -183,8 +180,8 @@ spec:
         app.kubernetes.io/managed-by: "Helm"
         app.kubernetes.io/name: "quorate-operator"
         app.kubernetes.io/part-of: "quorate"
-        app.kubernetes.io/version: "0.10.0"
-        helm.sh/chart: "quorate-operator-0.10.0"
+        app.kubernetes.io/version: "0.11.0"
+        helm.sh/chart: "quorate-operator-0.11.0"
     spec:
       serviceAccountName: "quorate-quorate-operator"
       automountServiceAccountToken: true
@@ -198,7 +195,7 @@ spec:
           type: "RuntimeDefault"
       containers:
       - name: "operator"
-        image: "quorate/operator:0.10.0"
+        image: "quorate/operator:0.11.0"
         imagePullPolicy: "Never"
         env:
         - name: "QUORATE_NAMESPACES"
@@ -216,9 +213,9 @@ spec:
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
         - name: "QUORATE_SERVER_IMAGE"
-          value: "quorate/ensemble:0.10.0"
+          value: "quorate/ensemble:0.11.0"
         - name: "QUORATE_TOOLS_IMAGE"
-          value: "quorate/tools:0.10.0"
+          value: "quorate/tools:0.11.0"
         - name: "QUORATE_RESTRICTIONS"
           value: "{\"backupDestinations\":[],\"forbiddenFields\":[],\"ownSecrets\"\
             :[],\"ownServiceAccounts\":[\"quorate-quorate-operator\",\"quorate-quorate-operator-ensemble\"\
@@ -301,8 +298,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 spec:
@@ -323,8 +320,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 rules:
@@ -525,8 +522,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 rules:
@@ -556,8 +553,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 rules:
@@ -595,8 +592,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 roleRef:
@@ -617,8 +614,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-lease"
   namespace: "quorate-system"
 roleRef:
@@ -639,8 +636,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator-rollouts"
   namespace: "quorate-system"
 roleRef:
@@ -661,8 +658,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "quorate-quorate-operator"
   namespace: "quorate-system"
 automountServiceAccountToken: false
@@ -679,8 +676,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "claim-policy.quorate.dev"
 spec:
   failurePolicy: "Fail"
@@ -719,8 +716,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "size-policy.quorate.dev"
 spec:
   failurePolicy: "Ignore"
@@ -759,8 +756,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "claim-policy.quorate.dev"
 spec:
   policyName: "claim-policy.quorate.dev"
@@ -779,8 +776,8 @@ metadata:
     app.kubernetes.io/managed-by: "Helm"
     app.kubernetes.io/name: "quorate-operator"
     app.kubernetes.io/part-of: "quorate"
-    app.kubernetes.io/version: "0.10.0"
-    helm.sh/chart: "quorate-operator-0.10.0"
+    app.kubernetes.io/version: "0.11.0"
+    helm.sh/chart: "quorate-operator-0.11.0"
   name: "size-policy.quorate.dev"
 spec:
   policyName: "size-policy.quorate.dev"

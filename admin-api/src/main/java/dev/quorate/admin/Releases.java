@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 
 /** Compares the versions of releases. */
 public final class Releases {
-    /** The oldest release that runs beside this one. */
+    /**
+     * The oldest release whose members the operator and the tool manage. A Helm upgrade changes no member's image, so
+     * raise this only when they need something that those members lack.
+     */
     public static final String OLDEST_SUPPORTED = "0.9.0";
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");

@@ -1,7 +1,6 @@
 package dev.quorate.admin;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The response to {@code POST /v1/top}: the operations that this member's own clients sent during the sample. Each
@@ -26,12 +25,7 @@ public record TopResponse(
      *
      * @param writtenBytes the data of its creates and writes
      */
-    public record ClientLoad(
-            @HexNumber long sessionId,
-            String address,
-            long reads,
-            long writes,
-            @MayBeAbsent @Nullable Long writtenBytes) {}
+    public record ClientLoad(@HexNumber long sessionId, String address, long reads, long writes, long writtenBytes) {}
 
     /**
      * The requests of one tenant that this member answered. Here a multi counts as one.
@@ -45,9 +39,5 @@ public record TopResponse(
             String name, long requests, long delayed, long refused, long latencyMicros, long znodes, long bytes) {}
 
     /** The operations on one path. */
-    public record PathLoad(
-            String path,
-            long reads,
-            long writes,
-            @MayBeAbsent @Nullable Long writtenBytes) {}
+    public record PathLoad(String path, long reads, long writes, long writtenBytes) {}
 }

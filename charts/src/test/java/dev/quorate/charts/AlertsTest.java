@@ -38,14 +38,14 @@ class AlertsTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Path RUNBOOKS = Path.of("..", "docs", "operate", "runbooks.md");
 
-    /** The alerts of 0.9.0, without their prefix. Installed copies link to these headings even if an alert is removed. */
+    /** The alerts of 0.10.0, without their prefix. Installed copies link to these headings even if an alert is removed. */
     private static final String RELEASED_ALERTS = """
             AtLimit BackupPruneFailed BackupTooOld CaOverlap CertificateExpiring CertificateReloadFailed ClosedToClients
             Degraded DiskShort ElectionsRepeat HeapShort MajorityInOneZone MajorityOnOneNode MemberExcluded
             MemberNotInSync MemberUnreachable NearLimit NoQuorum NoSpareVoter NotReady OperatorAway ReconcileFails
             RolloutHalted SeparateTrees ServerLinesNotApplied SlowDisk SlowLink StepFails StepStands TenantAtLimit
             TenantNamespaceUnreadable TenantNearLimit TreeFull TreeNearLimit TreesDiffer TwinMember Unavailable
-            UnlistedServer WritesRefused WrongCluster
+            UnlistedServer UnusableFile WritesRefused WrongCluster
             """;
 
     private static final Set<String> KEYWORDS = Set.of("and", "sum", "max", "min", "unless", "absent");

@@ -65,8 +65,8 @@ class RenderingTest {
     }
 
     @Test
-    void operatorOfAnUnknownReleaseStopsWithoutAHandOver() {
-        assertThat(Chart.render()).containsPattern("rollingUpdate:\\s+maxUnavailable: 100%");
+    void operatorKeepsTheDefaultUpdateStrategy() {
+        assertThat(Chart.render()).contains("kind: \"Deployment\"").doesNotContain("strategy:");
     }
 
     @Test

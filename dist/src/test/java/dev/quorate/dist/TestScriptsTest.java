@@ -50,7 +50,8 @@ class TestScriptsTest {
                 printf '%s\\n' 'first step local 1 FirstTest' 'second step local 1 SecondTest' 'one long local 0 OneTest' \\
                   'two long local 0 TwoTest' 'slow long local 60 SlowTest' 'old long kubernetes/1.30 0 OneTest' >.ci/parts
                 echo '*' >.gitignore
-                git init --quiet && git -c user.name=test -c user.email= commit --quiet --allow-empty --message Start""");
+                mkdir -p module/src/test && echo '@SeededTest(fixed = 1)' >module/src/test/ATest.java
+                git init --quiet && git add --force module && git -c user.name=test -c user.email= commit --quiet --message Start""");
         pretendTests("", "<system-out/>");
     }
 
@@ -58,7 +59,7 @@ class TestScriptsTest {
     private void pretendTests(String script, String result) throws Exception {
         replace("bin/maven", """
                 case "$*" in *--version* | *spotless:check* | *test@timed*) exit ;; *install) echo build >>target/calls && exit ;; esac
-                test=$(echo "$*" | sed -E 's/.*-Dtest=([^ ]*).*/\\1/') && echo "$test" >>target/calls
+                test=$(echo "$*" | sed -E 's/.*-Dtest(.tier)?=([^ ]*).*/\\2/') && echo "$test" >>target/calls
                 %s
                 mkdir -p module/target/surefire-reports && cd module/target/surefire-reports
                 printf '<testcase name="a">\\n  %s\\n</testcase>\\n' >TEST-OneTest.xml
@@ -110,6 +111,7 @@ class TestScriptsTest {
                 "run --full NoSuchTest",
                 "run --release one",
                 "run --full",
+                "run --changed no-such-commit",
                 "sample",
                 "sample --minutes 0"
             })
@@ -133,6 +135,37 @@ class TestScriptsTest {
     }
 
     @Test
+    void resultsListWhatHasNotRunAndLeaveTheReleasesAlone() throws Exception {
+        shell.run(
+                "printf 'name\\none\\t2001-01-02T00:00Z\\tabc\\t-\\t1\\tpassed\\n' | tee target/before >.ci/results.tsv");
+
+        shell.run(".ci/run --release first");
+
+        assertThat(shell.run(".ci/run --results | cut -f 1,6 | tr '\\t' ' '").lines())
+                .contains("ci/format passed", "ci/build passed", "first passed", "second not run", "one not run");
+        assertThat(shell.folder().resolve(".ci/results.tsv"))
+                .hasSameTextualContentAs(shell.folder().resolve("target/before"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "outer/inner/src/A.java, -pl outer/inner -amd",
+        "outer/src/A.java docs/a.md other/a, '-pl other,outer -amd'",
+        "other/a bin/lib/a, -T1 exec:exec",
+        "docs/a.md, no call"
+    })
+    void changeSelectsTheModulesThatHoldItsFiles(String files, String selection) throws Exception {
+        replace("bin/maven", "echo \"$*\" >target/calls");
+
+        shell.run("""
+                printf '    <module>%%s</module>\\n' outer outer/inner other >pom.xml && echo 'no call' >target/calls
+                for file in %s; do mkdir -p $(dirname $file) && touch $file && git add --force $file; done
+                bash -c '. .ci/lib/all; changed_modules HEAD'""".formatted(files));
+
+        assertThat(shell.run("cat target/calls")).contains(selection);
+    }
+
+    @Test
     void changedSourceIsBuiltAgainButAChangedPageIsNot() throws Exception {
         shell.run("""
                 touch A.java a.md && git add --force A.java a.md && .ci/run --full one
@@ -151,13 +184,7 @@ class TestScriptsTest {
                 .ci/sample --minutes 1""");
 
         assertThat(shell.run("cat target/calls").lines())
-                .containsExactly(
-                        "build",
-                        "*PropertyTest,BalanceRulesTest",
-                        "SimulationTest#newSeedsPass",
-                        "TwoTest",
-                        "FirstTest",
-                        "OneTest");
+                .containsExactly("build", "seeded", "SimulationTest#newSeedsPass", "TwoTest", "FirstTest", "OneTest");
     }
 
     @Test
@@ -251,7 +278,7 @@ class TestScriptsTest {
     }
 
     private String verdicts() throws Exception {
-        return shell.run("tail -n +2 .ci/results.tsv | cut -f 1,6 | xargs");
+        return shell.run("tail -n +2 .ci/logs/results.tsv | grep -v ^ci/ | cut -f 1,6 | xargs");
     }
 
     private void replace(String script, String body) throws Exception {

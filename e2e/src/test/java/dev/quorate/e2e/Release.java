@@ -14,7 +14,7 @@ public record Release(String version) {
 
     /** The only release that is promised to run beside this build. */
     public static Release last() {
-        return new Release("0.9.0");
+        return new Release("0.10.0");
     }
 
     public Path folder() {

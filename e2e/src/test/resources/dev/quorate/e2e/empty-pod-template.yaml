@@ -4,6 +4,6 @@ kind: Ensemble
 metadata: {name: zk}
 spec:
   replicas: 3
-  image: quorate/ensemble:0.10.0
+  image: quorate/ensemble:0.11.0
   storage: {size: 1Gi, claimPolicy: Retain}
   podTemplate: {}

@@ -14,7 +14,7 @@ kind: Ensemble
 metadata: {name: scv}
 spec:
   replicas: 1
-  image: quorate/ensemble:0.10.0
+  image: quorate/ensemble:0.11.0
   storage: {className: fresh-disk}
   podTemplate:
     securityContext: {runAsNonRoot: true}

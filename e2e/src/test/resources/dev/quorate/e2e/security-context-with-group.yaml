@@ -4,6 +4,6 @@ kind: Ensemble
 metadata: {name: scg}
 spec:
   replicas: 1
-  image: quorate/ensemble:0.10.0
+  image: quorate/ensemble:0.11.0
   podTemplate:
     securityContext: {runAsUser: 10001, runAsGroup: 10001}

@@ -4,6 +4,8 @@ import static dev.quorate.testkit.RawClient.framed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends malformed packets to a running member. The member must reply or close the connection, without failing or
- * affecting another client. {@code -Dquorate.seed=N} replays a run.
+ * affecting another client.
  */
 @Tag("integration")
 class MalformedBytesTest {
@@ -75,8 +77,7 @@ class MalformedBytesTest {
     };
     private static final int[] LENGTHS = {-1, -2, 0, 1, 1 << 20, 1 << 28, Integer.MAX_VALUE, Integer.MIN_VALUE};
 
-    private final long seed = Long.getLong("quorate.seed", 20_261_121);
-    private final Random random = new Random(seed);
+    private final Random random = new Random(0);
 
     @TempDir
     private Path folder;
@@ -96,17 +97,22 @@ class MalformedBytesTest {
         ensemble.close();
     }
 
-    @Test
-    void malformedPacketsAreAnsweredOrClosedWithoutAffectingOthers() throws IOException {
+    @SeededTest(fixed = 1, from = 20_261_121)
+    void malformedPacketsAreAnsweredOrClosedWithoutAffectingOthers(Seeds seeds) {
+        seeds.run(this::sendMalformedPackets);
+    }
+
+    private void sendMalformedPackets(long seed) throws IOException {
+        random.setSeed(seed);
         try (var bystander = new RawClient(address)) {
             assertThat(bystander.handshake()).isPositive();
             for (int done = 0; done < CASES; ) {
                 done += runCases(done);
                 if (done % CASES_BETWEEN_CHECKS == 0) {
-                    assertServed(bystander, "after case " + done + " of seed " + seed);
+                    assertServed(bystander, "after case " + done);
                 }
             }
-            assertServed(bystander, "at the end of seed " + seed);
+            assertServed(bystander, "at the end");
         }
     }
 
@@ -187,9 +193,7 @@ class MalformedBytesTest {
                 client.awaitClose();
                 return 1;
             }
-            assertThat(client.handshake())
-                    .as("handshake of case %d of seed %d", done, seed)
-                    .isPositive();
+            assertThat(client.handshake()).as("handshake of case %d", done).isPositive();
             int count = 0;
             boolean open = true;
             while (open && done + count < CASES && (done + ++count) % CASES_BETWEEN_CHECKS != 0) {

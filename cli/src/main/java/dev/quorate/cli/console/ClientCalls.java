@@ -390,8 +390,8 @@ final class ClientCalls {
                 .toList();
     }
 
-    private static long weight(long operations, @Nullable Long writtenBytes) {
-        return operations + (writtenBytes == null ? 0 : writtenBytes / BYTES_PER_OPERATION);
+    private static long weight(long operations, long writtenBytes) {
+        return operations + writtenBytes / BYTES_PER_OPERATION;
     }
 
     Slow slow() throws InterruptedException {

@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
         })
 @Examples({
     "quorate rollout status main -n quorate-system --watch",
-    "quorate rollout plan main -n quorate-system --image registry.example.com/ensemble:0.10.0",
+    "quorate rollout plan main -n quorate-system --image registry.example.com/ensemble:0.11.0",
     "quorate rollout approve main production -n quorate-system",
     "quorate rollout retry main shop/zk -n quorate-system"
 })

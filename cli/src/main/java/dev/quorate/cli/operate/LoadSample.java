@@ -31,7 +31,6 @@ public record LoadSample(
     /**
      * The operations of one session.
      *
-     * @param writtenBytes null if its member does not count them
      * @param tenant null if it has none, or that is not known
      */
     public record ClientLoad(
@@ -40,7 +39,7 @@ public record LoadSample(
             String address,
             long reads,
             long writes,
-            @Nullable Long writtenBytes,
+            long writtenBytes,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String tenant) {}
@@ -138,7 +137,7 @@ public record LoadSample(
     }
 
     private static TopResponse.PathLoad sum(TopResponse.PathLoad a, TopResponse.PathLoad b) {
-        Long bytes = a.writtenBytes() == null || b.writtenBytes() == null ? null : a.writtenBytes() + b.writtenBytes();
-        return new TopResponse.PathLoad(a.path(), a.reads() + b.reads(), a.writes() + b.writes(), bytes);
+        return new TopResponse.PathLoad(
+                a.path(), a.reads() + b.reads(), a.writes() + b.writes(), a.writtenBytes() + b.writtenBytes());
     }
 }

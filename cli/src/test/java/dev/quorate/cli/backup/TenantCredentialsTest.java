@@ -12,6 +12,8 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.ensemble.offline.OfflineDataDir;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,9 +113,15 @@ class TenantCredentialsTest {
     }
 
     /** The operator's Job chooses with the variable. */
-    @Test
-    void exactlyTheChosenCredentialsWork() throws Exception {
-        var random = new Random(Long.getLong("quorate.seed", 1));
+    @SeededTest(fixed = 1, from = 1)
+    void exactlyTheChosenCredentialsWork(Seeds seeds, @TempDir Path parent) {
+        seeds.run(seed -> {
+            folder = Files.createDirectory(parent.resolve("seed-" + seed));
+            restoreDrawnTenants(new Random(seed));
+        });
+    }
+
+    private void restoreDrawnTenants(Random random) throws Exception {
         List<TenantSpec> tenants = IntStream.range(0, 16)
                 .mapToObj(i -> {
                     String[] identities = random.nextBoolean() ? new String[] {"sasl:user" + i} : new String[0];

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.cli.console.Accident.Course;
 import dev.quorate.cli.console.ModelTree.Node;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,17 +17,14 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Draws histories, undoes a row of each through the console's calls, and compares the tree with a {@link ModelTree}.
- * {@code -Dquorate.seed=N} repeats one seed, and {@code -Dquorate.seeds=N} sets their number.
  */
 @Tag("integration")
 class UndoModelTest {
@@ -35,25 +34,22 @@ class UndoModelTest {
     private static final List<String> DELETES = List.of("DELETE", "DELETE_CHILDREN");
     private static final List<String> ALL = List.of("CREATE", "SET_DATA", "SET_ACL", "DELETE", "DELETE_CHILDREN");
 
-    @Test
-    void undoRestoresExactlyWhatWasLost(@TempDir Path folder) throws Exception {
-        Long only = Long.getLong("quorate.seed");
-        long[] seeds = only != null
-                ? new long[] {only}
-                : LongStream.rangeClosed(1, Long.getLong("quorate.seeds", 60)).toArray();
-        for (int from = 0; from < seeds.length; from += SEEDS_PER_ENSEMBLE) {
-            try (var ensemble = new InProcessEnsemble(folder.resolve("from-" + from), 1);
+    @SeededTest(fixed = 20, from = 1)
+    void undoRestoresExactlyWhatWasLost(Seeds seeds, @TempDir Path folder) throws Exception {
+        boolean hasMore = true;
+        for (int round = 0; hasMore; round++) {
+            try (var ensemble = new InProcessEnsemble(folder.resolve("round-" + round), 1);
                     var clock = new PausedHistory(ensemble);
                     var relay = new RacingRelay(ensemble.socketAddress(1));
                     var other = connect(ensemble);
                     var console = new RunningConsole(ensemble.cli()
                             .start("ui", "--allow-writes", "-s", relay.address(), "-e", clock.address()))) {
-                for (int i = from; i < Math.min(seeds.length, from + SEEDS_PER_ENSEMBLE); i++) {
-                    try (var culprit = connect(ensemble)) {
-                        new Trial(seeds[i], clock, relay, console, culprit, other).run();
-                    } catch (AssertionError | Exception e) {
-                        throw new AssertionError("-Dquorate.seed=" + seeds[i] + ": " + e.getMessage(), e);
-                    }
+                for (int i = 0; hasMore && i < SEEDS_PER_ENSEMBLE; i++) {
+                    hasMore = seeds.runNext(seed -> {
+                        try (var culprit = connect(ensemble)) {
+                            new Trial(seed, clock, relay, console, culprit, other).run();
+                        }
+                    });
                 }
             }
         }

@@ -20,6 +20,7 @@ import dev.quorate.sim.client.UnknownWriteResolver;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
+import dev.quorate.testkit.Seeds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Injects one fault after another into real processes while clients read and write: kills, pauses, partitions, wiped
  * or damaged disks, and reconfigs. Afterward it checks the client history by zxid and with Porcupine, and compares
- * the members. {@code -Dquorate.chaos.minutes=20} runs longer; {@code -Dquorate.chaos.seed} repeats the choices.
+ * the members. {@code -Dquorate.chaos.minutes=20} runs longer; {@code -Dquorate.firstSeed} repeats the choices.
  */
 class FaultsUnderLoadTest {
     private static final double MINUTES = Double.parseDouble(
@@ -59,7 +60,7 @@ class FaultsUnderLoadTest {
     @TempDir
     Path folder;
 
-    private final long seed = Long.getLong("quorate.chaos.seed", 1);
+    private final long seed = Seeds.firstNew();
     private final Random random = new Random(seed);
     private final HistoryClients clients = new HistoryClients();
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);

@@ -1,6 +1,7 @@
 package dev.quorate.e2e.rig;
 
 import dev.quorate.e2e.Release;
+import dev.quorate.testkit.Seeds;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class DrawnScenariosTest extends RigTestBase {
     }
 
     private static long firstSeed() {
-        long seed = Long.getLong("quorate.firstSeed", 1);
+        long seed = Seeds.firstNew();
         System.out.println("New seeds: " + seed + ".." + (seed + 1));
         return seed;
     }

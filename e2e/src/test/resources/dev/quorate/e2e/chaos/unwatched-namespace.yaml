@@ -3,4 +3,4 @@ apiVersion: quorate.dev/v1alpha1
 kind: Ensemble
 metadata: {name: zk, namespace: default}
 spec:
-  image: quorate/ensemble:0.10.0
+  image: quorate/ensemble:0.11.0

@@ -7,6 +7,8 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -447,10 +449,9 @@ class DamageTest {
         assertThat(StorageRig.open(disk).lost()).isNotNull();
     }
 
-    @Test
-    void writesOfAKilledProcessAreMadeDurableOnRecovery() {
-        int kept = 0;
-        for (int seed = 0; seed < 50; seed++) {
+    @SeededTest(fixed = 50)
+    void writesOfAKilledProcessAreMadeDurableOnRecovery(Seeds seeds) {
+        seeds.run(seed -> {
             FakeDisk disk = new FakeDisk();
             StorageRig rig = StorageRig.open(disk).append(StorageRig.entries(1, 1, 2));
             disk.crashAfter(1);
@@ -459,9 +460,8 @@ class DamageTest {
             long counted = StorageRig.open(disk).recovered().lastZxid();
             disk.loseVolatile(new Random(seed));
             assertThat(StorageRig.open(disk).recovered().lastZxid()).isEqualTo(counted);
-            kept += counted == Zxid.of(1, 5) ? 1 : 0;
-        }
-        assertThat(kept).isEqualTo(50);
+            assertThat(counted).isEqualTo(Zxid.of(1, 5));
+        });
     }
 
     @Test

@@ -6,6 +6,8 @@ import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.MemberMessage.DigestVerdict;
 import dev.quorate.ensemble.zab.MemberMessage.Standing;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -70,11 +72,11 @@ class DisputedHistoryTest {
         assertThat(rig.disk.files()).noneMatch(file -> file.contains("history-2"));
     }
 
-    @Test
-    void crashAtAnyStepOfTheSwitchLeavesTheOldHistoryInPlaceOrInQuarantine() {
-        boolean crashed = true;
-        for (int steps = 0; crashed; steps++) {
-            for (int seed = 0; seed < 10; seed++) {
+    @SeededTest(fixed = 10)
+    void crashAtAnyStepOfTheSwitchLeavesTheOldHistoryInPlaceOrInQuarantine(Seeds seeds) {
+        seeds.run(seed -> {
+            boolean crashed = true;
+            for (int steps = 0; crashed; steps++) {
                 StorageRig rig = withOldHistory(naming(1)).stage(Zxid.of(3, 40), "new");
                 rig.disk.crashAfter(steps);
                 rig.storage.saveEpochs(1, 3, 3);
@@ -93,7 +95,7 @@ class DisputedHistoryTest {
                 assertThat(again.storage.standing()).isEqualTo(Standing.QUARANTINE);
                 assertOldHistoryIsKept(again.disk);
             }
-        }
+        });
     }
 
     @Test

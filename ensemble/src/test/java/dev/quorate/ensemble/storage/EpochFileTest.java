@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.log.Segment;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -146,9 +148,9 @@ class EpochFileTest {
     }
 
     /** The next process reads the killed one's writes from the page cache, although they may not be durable. */
-    @Test
-    void killFollowedByPowerLossLeavesTheOldOrNewValues() {
-        for (int seed = 0; seed < 20; seed++) {
+    @SeededTest(fixed = 20)
+    void killFollowedByPowerLossLeavesTheOldOrNewValues(Seeds seeds) {
+        seeds.run(seed -> {
             for (long killAt = 0; killAt < 4; killAt++) {
                 for (long powerLostAt = 0; powerLostAt < 6; powerLostAt++) {
                     FakeDisk disk = written();
@@ -174,7 +176,7 @@ class EpochFileTest {
                     assertThat(after.recovered().acceptedEpoch()).isIn(6L, 9L);
                 }
             }
-        }
+        });
     }
 
     /** The process that repairs a torn copy is killed, so the next one may read a copy that is not durable. */

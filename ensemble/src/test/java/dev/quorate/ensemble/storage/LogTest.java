@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Zxid;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -148,9 +150,9 @@ class LogTest {
         assertThat(rig.callbacks).containsExactly("appended 1");
     }
 
-    @Test
-    void batchWithAFailedFsyncIsRewrittenOnRecovery() {
-        for (int seed = 0; seed < 50; seed++) {
+    @SeededTest(fixed = 50)
+    void batchWithAFailedFsyncIsRewrittenOnRecovery(Seeds seeds) {
+        seeds.run(seed -> {
             StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
             rig.disk.failAfter(1); // the write succeeds and its fsync fails
             rig.append(StorageRig.entries(1, 4, 5));
@@ -159,7 +161,7 @@ class LogTest {
             assertThat(again.loaded).as("the process may vote with it").hasSize(5);
             again.disk.loseVolatile(new Random(seed));
             assertThat(StorageRig.open(again.disk).load().loaded).isEqualTo(StorageRig.entries(1, 1, 5));
-        }
+        });
     }
 
     @Test

@@ -8,22 +8,25 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a multiRead in slices shows one state of the tree. */
 class SlicedReadTest {
     private static final int OPS = 5_000;
     private final TestTree tree = new TestTree(3);
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void replyEqualsThatOfAnOrdinaryReadAtItsEnd(long seed) {
+    @SeededTest(fixed = 3, from = 1)
+    void replyEqualsThatOfAnOrdinaryReadAtItsEnd(Seeds seeds) {
+        seeds.run(seed -> new SlicedReadTest().play(seed));
+    }
+
+    private void play(long seed) {
         var random = new Random(seed);
         var commands = new RandomCommands(seed, tree);
         for (int round = 0; round < 10; round++) {

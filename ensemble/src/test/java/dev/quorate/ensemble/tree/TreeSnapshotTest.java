@@ -15,78 +15,81 @@ import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a snapshot is exactly the tree at its starting zxid, despite concurrent changes. */
 class TreeSnapshotTest {
     private static final int WARM_UP = 400;
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void snapshotTakenDuringChangesEqualsTheTreeAtItsStart(long seed) {
-        TestTree tree = new TestTree();
-        RandomCommands commands = new RandomCommands(seed, tree);
-        commands.run(WARM_UP);
-        long digest = tree.tree.digest();
-        long zxid = tree.tree.lastZxid();
-        int znodes = tree.tree.znodeCount();
-        List<Session> sessions = tree.tree.sessions();
-        List<SnapshotRecord> records = new ArrayList<>();
-        tree.tree.startSnapshot(records::add);
-        do {
-            commands.run(3);
-        } while (!tree.tree.continueSnapshot(5));
-        assertThat(tree.tree.digest()).isNotEqualTo(digest);
-
-        DataTree loaded = load(records);
-        assertThat(loaded.digest()).isEqualTo(digest);
-        assertThat(loaded.lastZxid()).isEqualTo(zxid);
-        assertThat(loaded.znodeCount()).isEqualTo(znodes);
-        assertThat(loaded.sessions()).isEqualTo(sessions);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13})
-    void loadedTreeBehavesLikeTheOriginal(long seed) {
-        TestTree tree = new TestTree();
-        RandomCommands commands = new RandomCommands(seed, tree);
-        commands.run(WARM_UP);
-        List<SnapshotRecord> records = new ArrayList<>();
-        tree.tree.startSnapshot(records::add);
-        assertThat(tree.tree.continueSnapshot(Integer.MAX_VALUE)).isTrue();
-        DataTree loaded = load(records);
-        Random random = new Random(seed);
-        for (int i = 0; i < WARM_UP; i++) {
-            Txn txn = new Txn(TestTree.ORIGIN, ++tree.seq, tree.caller, commands.next(random));
-            tree.zxid++;
-            tree.timeMs++;
-            assertThat(loaded.apply(tree.zxid, tree.timeMs, txn))
-                    .isEqualTo(tree.tree.apply(tree.zxid, tree.timeMs, txn));
-            assertThat(loaded.digest()).isEqualTo(tree.tree.digest());
-        }
-        assertThat(loaded.approximateDataSize()).isEqualTo(tree.tree.approximateDataSize());
-        assertThat(loaded.ephemeralCount()).isEqualTo(tree.tree.ephemeralCount());
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {21, 22})
-    void incrementalDigestEqualsTheRecomputedDigest(long seed) {
-        TestTree tree = new TestTree();
-        RandomCommands commands = new RandomCommands(seed, tree);
-        for (int i = 0; i < 40; i++) {
-            commands.run(25);
+    @SeededTest(fixed = 10, from = 1)
+    void snapshotTakenDuringChangesEqualsTheTreeAtItsStart(Seeds seeds) {
+        seeds.run(seed -> {
+            TestTree tree = new TestTree();
+            RandomCommands commands = new RandomCommands(seed, tree);
+            commands.run(WARM_UP);
+            long digest = tree.tree.digest();
+            long zxid = tree.tree.lastZxid();
+            int znodes = tree.tree.znodeCount();
+            List<Session> sessions = tree.tree.sessions();
             List<SnapshotRecord> records = new ArrayList<>();
             tree.tree.startSnapshot(records::add);
-            tree.tree.continueSnapshot(Integer.MAX_VALUE);
-            // Loading recomputes the digest and rejects a mismatch.
-            assertThat(load(records).digest()).isEqualTo(tree.tree.digest());
-        }
+            do {
+                commands.run(3);
+            } while (!tree.tree.continueSnapshot(5));
+            assertThat(tree.tree.digest()).isNotEqualTo(digest);
+
+            DataTree loaded = load(records);
+            assertThat(loaded.digest()).isEqualTo(digest);
+            assertThat(loaded.lastZxid()).isEqualTo(zxid);
+            assertThat(loaded.znodeCount()).isEqualTo(znodes);
+            assertThat(loaded.sessions()).isEqualTo(sessions);
+        });
+    }
+
+    @SeededTest(fixed = 3, from = 11)
+    void loadedTreeBehavesLikeTheOriginal(Seeds seeds) {
+        seeds.run(seed -> {
+            TestTree tree = new TestTree();
+            RandomCommands commands = new RandomCommands(seed, tree);
+            commands.run(WARM_UP);
+            List<SnapshotRecord> records = new ArrayList<>();
+            tree.tree.startSnapshot(records::add);
+            assertThat(tree.tree.continueSnapshot(Integer.MAX_VALUE)).isTrue();
+            DataTree loaded = load(records);
+            Random random = new Random(seed);
+            for (int i = 0; i < WARM_UP; i++) {
+                Txn txn = new Txn(TestTree.ORIGIN, ++tree.seq, tree.caller, commands.next(random));
+                tree.zxid++;
+                tree.timeMs++;
+                assertThat(loaded.apply(tree.zxid, tree.timeMs, txn))
+                        .isEqualTo(tree.tree.apply(tree.zxid, tree.timeMs, txn));
+                assertThat(loaded.digest()).isEqualTo(tree.tree.digest());
+            }
+            assertThat(loaded.approximateDataSize()).isEqualTo(tree.tree.approximateDataSize());
+            assertThat(loaded.ephemeralCount()).isEqualTo(tree.tree.ephemeralCount());
+        });
+    }
+
+    @SeededTest(fixed = 2, from = 21)
+    void incrementalDigestEqualsTheRecomputedDigest(Seeds seeds) {
+        seeds.run(seed -> {
+            TestTree tree = new TestTree();
+            RandomCommands commands = new RandomCommands(seed, tree);
+            for (int i = 0; i < 40; i++) {
+                commands.run(25);
+                List<SnapshotRecord> records = new ArrayList<>();
+                tree.tree.startSnapshot(records::add);
+                tree.tree.continueSnapshot(Integer.MAX_VALUE);
+                // Loading recomputes the digest and rejects a mismatch.
+                assertThat(load(records).digest()).isEqualTo(tree.tree.digest());
+            }
+        });
     }
 
     /** Replaces the tree with an equal one whose ids are multiplied, as if most of a huge tree had been deleted. */
@@ -124,24 +127,25 @@ class TreeSnapshotTest {
         assertThat(load(records).digest()).isEqualTo(tree.tree.digest());
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {31, 32, 33})
-    void snapshotOfSparseIdsIsExactWhileNewZnodesFillTheGaps(long seed) {
-        TestTree tree = new TestTree();
-        RandomCommands commands = new RandomCommands(seed, tree);
-        commands.run(WARM_UP);
-        spreadIds(tree, 1 << 20);
-        long digest = tree.tree.digest();
-        List<SnapshotRecord> records = new ArrayList<>();
-        tree.tree.startSnapshot(records::add);
-        // More znodes than the allocated pages have free ids.
-        for (int i = (tree.tree.znodeCount() + 2) * ZnodeTable.PAGE_SIZE; i > 0; i--) {
-            tree.create("/new" + i);
-        }
-        do {
-            commands.run(3);
-        } while (!tree.tree.continueSnapshot(ZnodeTable.PAGE_SIZE - 1));
-        assertThat(load(records).digest()).isEqualTo(digest);
+    @SeededTest(fixed = 3, from = 31)
+    void snapshotOfSparseIdsIsExactWhileNewZnodesFillTheGaps(Seeds seeds) {
+        seeds.run(seed -> {
+            TestTree tree = new TestTree();
+            RandomCommands commands = new RandomCommands(seed, tree);
+            commands.run(WARM_UP);
+            spreadIds(tree, 1 << 20);
+            long digest = tree.tree.digest();
+            List<SnapshotRecord> records = new ArrayList<>();
+            tree.tree.startSnapshot(records::add);
+            // More znodes than the allocated pages have free ids.
+            for (int i = (tree.tree.znodeCount() + 2) * ZnodeTable.PAGE_SIZE; i > 0; i--) {
+                tree.create("/new" + i);
+            }
+            do {
+                commands.run(3);
+            } while (!tree.tree.continueSnapshot(ZnodeTable.PAGE_SIZE - 1));
+            assertThat(load(records).digest()).isEqualTo(digest);
+        });
     }
 
     @Test

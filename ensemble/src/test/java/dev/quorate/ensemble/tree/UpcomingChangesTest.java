@@ -11,6 +11,8 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,8 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which reads count as affected by transactions that are not applied yet. */
 class UpcomingChangesTest {
@@ -56,9 +56,12 @@ class UpcomingChangesTest {
     }
 
     /** A second tree applies each transaction when the first only logs it. */
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void unaffectedReadHasTheSameAnswerAfterAllUpcomingTransactions(long seed) {
+    @SeededTest(fixed = 3, from = 1)
+    void unaffectedReadHasTheSameAnswerAfterAllUpcomingTransactions(Seeds seeds) {
+        seeds.run(seed -> new UpcomingChangesTest().play(seed));
+    }
+
+    private void play(long seed) {
         var ahead = new TestTree(3);
         var random = new Random(seed);
         var commands = new RandomCommands(seed, ahead);

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.quorate.ensemble.TestEnsemble;
 import dev.quorate.testkit.EmbeddedZooKeeper;
 import dev.quorate.testkit.RawClient;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
  * Runs the same seeded random programs on Apache ZooKeeper and on Quorate. Replies, errors, stats, sequence names and
- * watch events must be equal. {@code -Dquorate.differential.seeds=1..10000} selects the programs.
+ * watch events must be equal.
  *
  * <p>These are the only differences. docs/reference/compatibility.md gives their reasons.
  *
@@ -54,7 +56,6 @@ import org.junit.jupiter.api.io.TempDirFactory;
  */
 @Tag("integration")
 class DifferentialTest {
-    private static final String SEEDS = System.getProperty("quorate.differential.seeds", "1..200");
     /** The longest session timeout is 20 ticks. No session may expire, however slow the machine is. */
     private static final int TICK_MS = 10_000;
 
@@ -77,24 +78,23 @@ class DifferentialTest {
         }
     }
 
-    @Test
-    void randomProgramsBehaveAsOnZooKeeper(@TempDir(factory = InMemory.class) Path dir) throws Exception {
-        String[] range = SEEDS.split("\\.\\.", 2);
+    @SeededTest(fixed = 200, from = 1)
+    void randomProgramsBehaveAsOnZooKeeper(Seeds seeds, @TempDir(factory = InMemory.class) Path dir) throws Exception {
         try (var zooKeeper = startZooKeeper(dir.resolve("zookeeper"));
                 TestEnsemble quorate = new TestEnsemble(dir.resolve("quorate"), 1, quorateSettings());
                 ProgramRunner onZooKeeper = new ProgramRunner(zooKeeper.address());
                 ProgramRunner onQuorate = new ProgramRunner(quorate.socketAddress(1));
                 ExecutorService background = Executors.newSingleThreadExecutor()) {
-            for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[range.length - 1]); seed++) {
+            seeds.run(seed -> {
                 Program program = Program.random(seed);
                 Future<List<String>> expected = background.submit(() -> onZooKeeper.run(program));
                 try {
                     List<String> actual = onQuorate.run(program);
                     compare(program, expected.get(), actual);
                 } catch (IOException | ExecutionException | RuntimeException e) {
-                    throw new AssertionError("Seed " + seed + " did not finish: " + e + "\n" + program, e);
+                    throw new AssertionError("The program did not finish: " + e + "\n" + program, e);
                 }
-            }
+            });
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.sim.fault.Profile;
 import dev.quorate.sim.inject.CatchUpFaults;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.CatchUpStep;
+import dev.quorate.testkit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -69,8 +70,8 @@ class SimulationTest {
     @EnabledIfSystemProperty(named = "quorate.seedSeconds", matches = "[0-9]+")
     @Timeout(value = 100, unit = TimeUnit.DAYS)
     void newSeedsPass() {
-        long first = Long.getLong("quorate.firstSeed", 1);
-        String minutes = Double.toString(Integer.getInteger("quorate.seedSeconds") / 60.0);
+        long first = Seeds.firstNew();
+        String minutes = Double.toString(Seeds.timeForNew().toSeconds() / 60.0);
         var bytes = new ByteArrayOutputStream();
 
         int exitCode = Simulate.run(

@@ -1,6 +1,6 @@
 // The busiest clients and paths.
 import { el } from '../core/dom.js';
-import { bytes, NONE, number } from '../logic/format.js';
+import { bytes, number } from '../logic/format.js';
 import { badge, bar, card, clientName, legend, pathLink, sessionLink, table } from '../widgets/controls.js';
 import { blank, polled } from '../widgets/states.js';
 /** @import { VNodeChild } from '/lib/vue.js' */
@@ -28,11 +28,7 @@ function rateCells({ reads, writes, writtenBytes }, sample) {
     [reads, writes].map((value) =>
       el('td.numeric', { class: { faint: value === 0 } }, number((1000 * value) / sample.durationMs)),
     ),
-    el(
-      'td.numeric',
-      { class: { faint: !writtenBytes } },
-      writtenBytes === null ? NONE : bytes((1000 * writtenBytes) / sample.durationMs),
-    ),
+    el('td.numeric', { class: { faint: !writtenBytes } }, bytes((1000 * writtenBytes) / sample.durationMs)),
   ];
 }
 

@@ -196,7 +196,7 @@ export type Contender = { path: string; client: Client | null };
 export type Lock = { path: string; holders: Contender[]; holding: number; waiters: Contender[]; waiting: number };
 export type Sessions = Page & { rows: SessionRow[]; locks: Lock[]; unchecked: string[]; remarks: string[] };
 export type Counts = { reads: number; writes: number };
-export type Ranked = Counts & { writtenBytes: number | null };
+export type Ranked = Counts & { writtenBytes: number };
 export type Load = {
   sample: Counts & {
     durationMs: number;

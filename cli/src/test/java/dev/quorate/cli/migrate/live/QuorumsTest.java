@@ -3,6 +3,8 @@ package dev.quorate.cli.migrate.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,14 +18,13 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the quorums of random groups and weights with ZooKeeper's, and checks the order in which servers stop. */
 class QuorumsTest {
-    private static final int CONFIGURATIONS = 100;
     private static final List<SourceServer> SERVERS = IntStream.rangeClosed(1, 6)
             .mapToObj(id -> new SourceServer(id, "127.0.0.1", 2880 + id, 3880 + id, 0, true))
             .toList();
 
-    @Test
-    void quorumsAreThoseOfZooKeeper() throws Exception {
-        for (int seed = 0; seed < CONFIGURATIONS; seed++) {
+    @SeededTest(fixed = 100)
+    void quorumsAreThoseOfZooKeeper(Seeds seeds) {
+        seeds.run(seed -> {
             Map<String, String> lines = lines(new Random(seed));
             var properties = new Properties();
             properties.putAll(lines);
@@ -41,12 +42,12 @@ class QuorumsTest {
                         .isEqualTo(expected.containsQuorum(new HashSet<>(
                                 some.stream().map(SourceServer::id).toList())));
             }
-        }
+        });
     }
 
-    @Test
-    void stoppingSpareFollowersLeavesAQuorumThatNeedsEachServer() {
-        for (int seed = 0; seed < CONFIGURATIONS; seed++) {
+    @SeededTest(fixed = 100)
+    void stoppingSpareFollowersLeavesAQuorumThatNeedsEachServer(Seeds seeds) {
+        seeds.run(seed -> {
             var random = new Random(seed);
             Quorums quorums = Quorums.of(SERVERS, lines(random));
             for (SourceServer leader : SERVERS) {
@@ -62,7 +63,7 @@ class QuorumsTest {
                     assertThat(left).noneMatch(server -> quorums.isQuorum(Quorums.without(left, server)));
                 }
             }
-        }
+        });
     }
 
     @Test

@@ -8,9 +8,12 @@ import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.member.port.TreeInquiries;
 import dev.quorate.ensemble.member.port.TreeInquiries.TreeUse;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -18,12 +21,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.slf4j.helpers.NOPLogger;
 
 /**
  * Runs the guards of three hosts that have started alone, with drawn delays, partitions, pauses, restarts and clients.
- * The hosts around the guards model {@link ServerLineMonitor}. {@code -Dquorate.test.seeds=N} runs more seeds.
+ * The hosts around the guards model {@link ServerLineMonitor}.
  */
 class SeparateTreeSeedsTest {
     private static final int STEP_MS = 100;
@@ -35,20 +37,19 @@ class SeparateTreeSeedsTest {
             .mapToObj(id -> new ServerLine(id, "h" + id, 1, 2, false, "", 0, "", 0))
             .toList();
 
-    @Test
-    void hostsAgreeOnOneTreeUnlessSeveralHaveZnodes() {
-        int agreed = 0;
-        int seeds = Integer.getInteger("quorate.test.seeds", 2000);
-        for (int seed = 1; seed <= seeds; seed++) {
-            agreed += new Run(seed).run() ? 1 : 0;
-        }
-        assertThat(agreed).as("runs that end with one tree").isBetween(seeds / 2, seeds - 1);
+    @SeededTest(fixed = 2000, from = 1)
+    void hostsAgreeOnOneTreeUnlessSeveralHaveZnodes(Seeds seeds) {
+        var agreed = new LongSummaryStatistics();
+        seeds.run(seed -> agreed.accept(new Run(seed).run() ? 1 : 0));
+        assertThat(agreed.getAverage())
+                .as("the share of runs that end with one tree")
+                .isGreaterThanOrEqualTo(0.5)
+                .isLessThan(1);
     }
 
     private static final class Run {
         private record Event(long atMs, long order, Runnable action) {}
 
-        private final int seed;
         private final SplittableRandom random;
         private final ManualClock clock = new ManualClock();
         private final PriorityQueue<Event> events =
@@ -65,8 +66,7 @@ class SeparateTreeSeedsTest {
         private long order;
         private boolean isQuiet;
 
-        Run(int seed) {
-            this.seed = seed;
+        Run(long seed) {
             random = new SplittableRandom(seed);
             maxDelayMs = pick(List.of(200, 1000, 2000, 4000, 10_000));
             slowShare = pick(List.of(0.1, 0.5, 0.9));
@@ -138,9 +138,7 @@ class SeparateTreeSeedsTest {
         }
 
         private void check(boolean holds, String violation) {
-            assertThat(holds)
-                    .as("Seed %d: %s after %s", seed, violation, yields)
-                    .isTrue();
+            assertThat(holds).as("%s after %s", violation, yields).isTrue();
         }
 
         private final class Host implements SeparateTreeGuard.Local, TreeInquiries {

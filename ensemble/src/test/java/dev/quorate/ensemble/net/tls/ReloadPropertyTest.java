@@ -10,6 +10,8 @@ import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.settings.ClientAuth;
 import dev.quorate.testkit.Credential;
 import dev.quorate.testkit.TestCa;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -46,11 +48,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replaces, empties, deletes and damages a member's secret and TLS files in a drawn order. After each step, exactly the
- * credentials of a model must work, and the member must name each unusable file. {@code -Dquorate.seeds} runs more seeds.
+ * credentials of a model must work, and the member must name each unusable file.
  */
 @Tag("integration")
 class ReloadPropertyTest {
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 3);
     private static final int STEPS = 60;
     /** A member does one every 2.5 s, so these fit into the 10 s that the manual promises. */
     private static final int RELOADS_PER_STEP = 3;
@@ -83,13 +84,12 @@ class ReloadPropertyTest {
         this.folder = folder;
     }
 
-    static IntStream seeds() {
-        return IntStream.rangeClosed(1, SEEDS);
+    @SeededTest(fixed = 3, from = 1)
+    void exactlyTheExpectedCredentialsWork(Seeds seeds) {
+        seeds.run(seed -> new ReloadPropertyTest(folder.resolve("seed-" + seed)).play(seed));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void exactlyTheExpectedCredentialsWork(int seed) throws Exception {
+    private void play(long seed) throws Exception {
         random = new Random(seed);
         var key = new Secret("peer.key", false);
         var alternateKey = new Secret("peer.key.alt", true);
@@ -123,7 +123,7 @@ class ReloadPropertyTest {
                     secrets.reload();
                     tls.contexts().forEach(TlsContext::reload);
                 }
-                String when = "seed " + seed + " after " + history;
+                String when = "after " + history;
 
                 assertThat(secrets.peerKeys().stream().map(bytes -> new String(bytes, UTF_8)))
                         .as(when)

@@ -11,6 +11,8 @@ import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -257,11 +259,11 @@ class BalanceRulesTest {
      * Under random faults, spec changes and stale observations, each move goes to a better zone in an ensemble at rest.
      * Afterwards the leader reaches the best zone, and stays there.
      */
-    @Test
+    @SeededTest(fixed = SEEDS)
     @Tag("integration")
-    void leaderNeverMovesBackAndForth() {
+    void leaderNeverMovesBackAndForth(Seeds seeds) {
         var moves = new LongAdder();
-        Seeds.playAll(0, SEEDS, seed -> play(new Random(seed), moves));
+        seeds.runInParallel(seed -> play(new Random(seed), moves));
         assertThat(moves.sum()).isGreaterThanOrEqualTo(SEEDS);
     }
 

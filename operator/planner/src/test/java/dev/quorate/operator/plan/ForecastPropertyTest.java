@@ -10,6 +10,8 @@ import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.StepReason;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import dev.quorate.operator.plan.tls.ClientPortGate;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Changes random fields, and compares each forecast with what the planner then does on the {@link ClusterModel}. */
 @Tag("integration")
 class ForecastPropertyTest {
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 30);
     private static final int CHANGES = 4;
     private static final Set<Reason> REFUSALS = Set.of(Reason.InvalidSpec, Reason.MemoryLimitTooLow);
     private static final Set<StepReason> COMPARED = Set.of(
@@ -44,9 +45,9 @@ class ForecastPropertyTest {
             StepReason.RaiseLevel);
     private static final Pattern JOINS_OR_LEAVES = Pattern.compile("zk-\\d+ (joins|leaves)");
 
-    @Test
-    void forecastEqualsWhatThePlannerThenDoes() {
-        Seeds.playAll(0, SEEDS, ForecastPropertyTest::play);
+    @SeededTest(fixed = 30)
+    void forecastEqualsWhatThePlannerThenDoes(Seeds seeds) {
+        seeds.runInParallel(ForecastPropertyTest::play);
     }
 
     @ParameterizedTest

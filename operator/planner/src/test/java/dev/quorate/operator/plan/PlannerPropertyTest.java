@@ -22,6 +22,8 @@ import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -35,15 +37,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Runs the planner against seeded random faults and stale observations. No step may stop a serving member unsafely,
  * start a second process on a volume, or bootstrap twice. Once the faults stop, the planner must converge.
  */
 class PlannerPropertyTest {
-    private static final int SEEDS = 70;
-    private static final int VARIANT_SEEDS = 20;
     /** Permanent quorum loss is rare. One of the first seeds from here on produces it. */
     private static final int FIRST_SEED = 200;
 
@@ -64,19 +63,19 @@ class PlannerPropertyTest {
     private final LongAdder observations = new LongAdder();
     private final LongAdder recoveries = new LongAdder();
 
-    @Test
+    @SeededTest(fixed = 70, from = FIRST_SEED)
     @Tag("integration")
-    void stepsAreSafeAndConverge() {
-        Seeds.playAll(FIRST_SEED, SEEDS, seed -> play(new Random(seed)));
+    void stepsAreSafeAndConverge(Seeds seeds) {
+        seeds.runInParallel(seed -> play(new Random(seed)));
         assertThat(observations.sum()).isGreaterThan(MIN_OBSERVATIONS);
         assertThat(recoveries.sum()).as("recoveries from permanent quorum loss").isPositive();
     }
 
     /** Three members in three zones leave no place for a fourth Pod.  */
-    @Test
+    @SeededTest(fixed = 4)
     @Tag("integration")
-    void replacementsFinishUnderRequiredAntiAffinity() {
-        Seeds.playAll(0, VARIANT_SEEDS / 5, seed -> playOnePerZone(new Random(seed)));
+    void replacementsFinishUnderRequiredAntiAffinity(Seeds seeds) {
+        seeds.runInParallel(seed -> playOnePerZone(new Random(seed)));
     }
 
     private void playOnePerZone(Random random) {
@@ -140,14 +139,14 @@ class PlannerPropertyTest {
         }
     }
 
-    @Test
-    void stepsAreSafeAndConvergeWhileOptionalFieldsChange() {
-        Seeds.playAll(0, VARIANT_SEEDS / 2, seed -> play(new Random(seed), SpecOptions::change));
+    @SeededTest(fixed = 10)
+    void stepsAreSafeAndConvergeWhileOptionalFieldsChange(Seeds seeds) {
+        seeds.runInParallel(seed -> play(new Random(seed), SpecOptions::change));
     }
 
-    @Test
-    void stepsAreSafeAndConvergeWhileDeletedPodsKeepServing() {
-        Seeds.playAll(0, VARIANT_SEEDS, seed -> playTerminating(new Random(seed)));
+    @SeededTest(fixed = 20)
+    void stepsAreSafeAndConvergeWhileDeletedPodsKeepServing(Seeds seeds) {
+        seeds.runInParallel(seed -> playTerminating(new Random(seed)));
     }
 
     /** Other faults are left out, because they would seldom leave a quorum that a step could take away. */
@@ -172,9 +171,9 @@ class PlannerPropertyTest {
         assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
     }
 
-    @Test
-    void oldMembersAreKeptRunningUntilAStopOfAllUpgradesThem() {
-        Seeds.playAll(0, VARIANT_SEEDS / 4, seed -> playOldRelease(new Random(seed)));
+    @SeededTest(fixed = 5)
+    void oldMembersAreKeptRunningUntilAStopOfAllUpgradesThem(Seeds seeds) {
+        seeds.runInParallel(seed -> playOldRelease(new Random(seed)));
     }
 
     /** One member always keeps its Pod and its node, because the loss of all is itself a stop of all. */
@@ -228,11 +227,11 @@ class PlannerPropertyTest {
     }
 
     /** Users also orphan the ensemble's objects, and other controllers take some of them. */
-    @Test
+    @SeededTest(fixed = 20)
     @Tag("integration")
-    void followingTheAdviceCostsNeitherTheQuorumNorTheData() {
+    void followingTheAdviceCostsNeitherTheQuorumNorTheData(Seeds seeds) {
         var followed = new ConcurrentSkipListSet<Reason>();
-        Seeds.playAll(0, VARIANT_SEEDS, seed -> playAdvice(new Random(seed), followed));
+        seeds.runInParallel(seed -> playAdvice(new Random(seed), followed));
         assertThat(followed).contains(Reason.ForeignObject, Reason.CredentialsIncomplete, Reason.ClaimTerminating);
     }
 

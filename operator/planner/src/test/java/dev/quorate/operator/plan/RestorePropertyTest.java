@@ -14,6 +14,8 @@ import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Restores backups in place among seeded faults, changes of the spec, failing and deleted Jobs, long waits, and upgrades
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("integration")
 class RestorePropertyTest {
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 30);
     private static final int RESTORES = 2;
     private static final int ROUNDS = 50;
     private static final int MAX_LAG = 8;
@@ -41,9 +41,9 @@ class RestorePropertyTest {
     private final LongAdder interruptedSwitches = new LongAdder();
     private final Set<String> causesOfEnds = ConcurrentHashMap.newKeySet();
 
-    @Test
-    void restoreHappensOnlyWhenAskedAndEndsInOneOfTheTwoClusters() {
-        Seeds.playAll(0, SEEDS, seed -> play(new Random(new SplittableRandom(seed).nextLong())));
+    @SeededTest(fixed = 30)
+    void restoreHappensOnlyWhenAskedAndEndsInOneOfTheTwoClusters(Seeds seeds) {
+        seeds.runInParallel(seed -> play(new Random(new SplittableRandom(seed).nextLong())));
 
         assertThat(interruptedSwitches.sum()).isPositive();
         assertThat(causesOfEnds).hasSize(2);

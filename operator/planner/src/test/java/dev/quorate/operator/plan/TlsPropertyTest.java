@@ -11,13 +11,14 @@ import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Runs the planner against seeded random TLS changes, rotations and faults. {@link ModelTls} checks after every round
@@ -26,15 +27,14 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("integration")
 class TlsPropertyTest {
-    private static final int SEEDS = 3;
     private static final int ROUNDS = 150;
     private static final int MAX_ROUNDS = 500;
 
     private final Set<PeerMode> reached = ConcurrentHashMap.newKeySet();
 
-    @Test
-    void membersAlwaysConnectAndTheSpecIsReached() {
-        Seeds.playAll(0, SEEDS, seed -> play(new Random(seed * 7919)));
+    @SeededTest(fixed = 3)
+    void membersAlwaysConnectAndTheSpecIsReached(Seeds seeds) {
+        seeds.runInParallel(seed -> play(new Random(seed * 7919)));
         assertThat(reached).containsExactlyInAnyOrder(PeerMode.values());
     }
 

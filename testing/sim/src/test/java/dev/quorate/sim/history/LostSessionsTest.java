@@ -2,6 +2,8 @@ package dev.quorate.sim.history;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -9,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Generates valid histories in which all clients are cut off at once. Their last requests may or may not take effect,
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("integration")
 class LostSessionsTest {
-    private static final int SEEDS = 1_000;
     private static final int CLIENTS = 4;
     private static final int REGISTERS = 8;
     private static final String LOCK = "/e/lock";
@@ -34,14 +34,12 @@ class LostSessionsTest {
     private long nowNs;
     private int values;
 
-    @Test
-    void historiesWithUnobservedExpirationsAreAccepted() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+    @SeededTest(fixed = 1_000)
+    void historiesWithUnobservedExpirationsAreAccepted(Seeds seeds) {
+        seeds.run(seed -> {
             var history = new LostSessionsTest().history(seed);
-            assertThatCode(() -> HistoryChecker.check(history, List.of()))
-                    .as("seed " + seed)
-                    .doesNotThrowAnyException();
-        }
+            assertThatCode(() -> HistoryChecker.check(history, List.of())).doesNotThrowAnyException();
+        });
     }
 
     private List<Op> history(long seed) {

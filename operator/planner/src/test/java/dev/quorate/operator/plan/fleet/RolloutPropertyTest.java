@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.EnsembleRolloutStatus.Entry;
 import dev.quorate.crds.EnsembleRolloutStatus.Phase;
 import dev.quorate.crds.RolloutWave;
-import dev.quorate.operator.plan.Seeds;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Plays random edits, faults, operator restarts and lagging caches against {@link FleetModel}, which checks that no wave
@@ -29,9 +29,9 @@ class RolloutPropertyTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e", "f");
     private static final int STEPS = 1500;
 
-    @Test
-    void invariantsHoldAndTheRolloutFinishes() {
-        Seeds.playAll(0, 60, RolloutPropertyTest::play);
+    @SeededTest(fixed = 60)
+    void invariantsHoldAndTheRolloutFinishes(Seeds seeds) {
+        seeds.runInParallel(RolloutPropertyTest::play);
     }
 
     private static void play(long seed) {

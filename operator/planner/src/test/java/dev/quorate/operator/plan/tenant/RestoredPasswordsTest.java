@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.crds.TenantsSpec;
-import dev.quorate.operator.plan.Seeds;
+import dev.quorate.testkit.SeededTest;
+import dev.quorate.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,19 +14,17 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
-import org.junit.jupiter.api.Test;
 
 /** Restores every earlier state of a tenant after each seeded change, and checks which passwords work at once. */
 class RestoredPasswordsTest {
-    private static final int SEEDS = 200;
     private static final int CHANGES = 20;
 
     private final LongAdder replaced = new LongAdder();
     private final LongAdder dropped = new LongAdder();
 
-    @Test
-    void restoredTenantAcceptsExactlyTheCurrentPasswords() {
-        Seeds.playAll(0, SEEDS, seed -> play(new Random(new SplittableRandom(seed).nextLong())));
+    @SeededTest(fixed = 200)
+    void restoredTenantAcceptsExactlyTheCurrentPasswords(Seeds seeds) {
+        seeds.runInParallel(seed -> play(new Random(new SplittableRandom(seed).nextLong())));
 
         assertThat(replaced.sum()).isPositive();
         assertThat(dropped.sum()).isPositive();
