@@ -37,10 +37,6 @@ final class PendingSessions {
         }
     }
 
-    int size() {
-        return inFlight.size();
-    }
-
     boolean isEmpty() {
         return counts.isEmpty();
     }

@@ -15,7 +15,6 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
@@ -29,9 +28,6 @@ public final class SessionExpiry {
 
     /** Linux gives up a connection attempt after about this time. */
     private static final long MAX_CONNECT_WAIT_MS = 130_000;
-
-    /** Other writes wait behind the expiries that are ordered and not applied yet. */
-    private static final int MAX_PENDING_EXPIRIES = 1_000;
 
     private final MemberSettings settings;
     private final Replica replica;
@@ -48,8 +44,8 @@ public final class SessionExpiry {
     /** These sessions must not be confirmed: another member may commit the expiry without this leader's knowledge. */
     private final PendingSessions pendingExpiries = new PendingSessions();
 
-    /** Sessions that have timed out. They are closed in this order, unless they are touched first. */
-    private final SequencedSet<Long> expiredSessions = new LinkedHashSet<>();
+    /** Sessions that have timed out. They are closed with the next submission unless they are touched first. */
+    private final Set<Long> expiredSessions = new LinkedHashSet<>();
 
     /** A migration has closed the ensemble to clients, so nothing expires. */
     private boolean closed;
@@ -282,13 +278,13 @@ public final class SessionExpiry {
 
     /** Passes on the sessions whose expiry the caller must order now. */
     public void takeExpired(LongConsumer close) {
-        while (!expiredSessions.isEmpty() && pendingExpiries.size() < MAX_PENDING_EXPIRIES) {
-            long sessionId = expiredSessions.removeFirst();
+        for (long sessionId : expiredSessions) {
             if (sessions.isOverdue(sessionId) && !pendingAttachments.contains(sessionId)) {
                 expiryLog.onExpiring(sessionId, sessions.timeoutMs(sessionId), lastTickMs);
                 close.accept(sessionId);
             }
         }
+        expiredSessions.clear();
     }
 
     /** Returns when a session expires at the earliest, on the monotonic clock. */

@@ -143,25 +143,25 @@ class LeadershipTest {
     }
 
     @Test
-    void writeDoesNotWaitBehindAllSessionsThatExpireAtOnce() {
+    void stallDuringAMassExpiryGivesNoSessionASecondTimeout() {
         bootstrap(1);
         for (int seq = 1; seq <= 2_500; seq++) {
             commit(payload(MEMBER, seq, new Command.CreateSession(TIMEOUT_MS)));
         }
         Leadership leadership = newLeadership(0);
         tickBetween(leadership, 0, TIMEOUT_MS);
+        List<Payload> batch = leadership.takeSubmissions();
 
-        var sizes = new ArrayList<Integer>();
-        while (replica.tree().sessionCount() > 0 && sizes.size() < 10) {
-            List<Payload> batch = leadership.takeSubmissions();
-            sizes.add(batch.size());
-            assertThat(leadership.takeSubmissions()).isEmpty();
+        long afterStallMs = TIMEOUT_MS + 1_500;
+        tickBetween(leadership, afterStallMs, afterStallMs);
+        for (; !batch.isEmpty(); batch = leadership.takeSubmissions()) {
             for (Payload close : batch) {
                 commit(close);
-                leadership.onApplied(last, TIMEOUT_MS);
+                leadership.onApplied(last, afterStallMs);
             }
         }
-        assertThat(sizes).containsExactly(1_000, 1_000, 500);
+
+        assertThat(replica.tree().sessionCount()).isZero();
     }
 
     @Test
