@@ -236,8 +236,8 @@ public class RestoreCommand extends JobCommand {
             TenantExposure.ofCopy(tree, from, destination, live)
                     .ifPresent(exposure -> openData.require("Nothing was restored. No tenant is known to own "
                             + destination + ", so " + exposure
-                            + ". Restore into a tenant's subtree. A tenant that is newer"
-                            + " than the backup needs its own login, or QUORATE_ENDPOINTS and QUORATE_TOKEN_FILE"));
+                            + ". Restore into a tenant's subtree. That needs the tenant's own"
+                            + " login, or QUORATE_ENDPOINTS and QUORATE_TOKEN_FILE"));
         } catch (KeeperException e) {
             throw ZooKeeperErrors.explain(e);
         }

@@ -5,7 +5,6 @@ import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.Units;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -90,28 +89,13 @@ public final class Denials {
         return reasons;
     }
 
-    /**
-     * Returns whether whatever this session can create at the path belongs to a tenant.
-     *
-     * @param formerRoot the root of a tenant that once had the path, or null. Without the admin token, that tenant is
-     *     taken to exist while its root does
-     */
-    public boolean belongsToTenant(String path, @Nullable String formerRoot)
-            throws KeeperException, InterruptedException {
-        if (isConfinedBelow(path) || isConfinedBelow("/zookeeper")) {
-            return true;
-        }
-        Optional<List<TenantsResponse.Tenant>> listed = tenants.get();
-        if (listed.isPresent()) {
-            return listed.get().stream()
-                    .anyMatch(tenant ->
-                            (absolute(path) + "/").startsWith(tenant.spec().path() + "/"));
-        }
-        try {
-            return formerRoot != null && session.exists(formerRoot, false) != null;
-        } catch (KeeperException.NoAuthException unreadable) {
-            return true;
-        }
+    /** Returns whether whatever this session can create at the path is known to belong to a tenant. */
+    public boolean belongsToTenant(String path) throws KeeperException, InterruptedException {
+        return isConfinedBelow(path)
+                || isConfinedBelow("/zookeeper")
+                || tenants.get().orElse(List.of()).stream()
+                        .anyMatch(tenant ->
+                                (absolute(path) + "/").startsWith(tenant.spec().path() + "/"));
     }
 
     /** Returns the tenant that has the path. It is null if there is none, or if the admin port cannot be asked. */

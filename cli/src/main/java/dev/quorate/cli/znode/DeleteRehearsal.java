@@ -25,12 +25,6 @@ final class DeleteRehearsal {
     /** An upper bound on the size of an operation, without its path. */
     private static final int OP_BYTES = 48;
 
-    /**
-     * Reading the ACLs first keeps needless attempts out of the audit log. But it takes a request for each parent,
-     * whereas attempts share multis.
-     */
-    private static final int MAX_READ_ACLS = 64;
-
     private final ZooKeeper zooKeeper;
 
     /** One child of each parent, a leaf if it has any. */
@@ -58,7 +52,7 @@ final class DeleteRehearsal {
             List<Attempt> below = byParent.values().stream()
                     .map(child -> new Attempt(zooKeeper, child.znode(), child.isLeaf()))
                     .toList();
-            for (Attempt attempt : below.size() > MAX_READ_ACLS ? below : withoutOpen(below)) {
+            for (Attempt attempt : withoutOpen(below)) {
                 writes.add(attempt);
             }
             writes.finish();
@@ -73,7 +67,7 @@ final class DeleteRehearsal {
         }
     }
 
-    /** Leaves out the attempts below a parent whose ACL lets every client delete. */
+    /** Leaves out the attempts below a parent whose ACL lets every client delete. The audit log would show them. */
     private List<Attempt> withoutOpen(List<Attempt> attempts) throws KeeperException, InterruptedException {
         var needed = new ArrayList<Attempt>();
         var reads = new Pipeline();

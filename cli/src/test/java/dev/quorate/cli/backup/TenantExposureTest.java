@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -78,18 +79,21 @@ class TenantExposureTest {
     }
 
     @Test
-    void undoInPlaceNeedsNothingWhileTheTenantExists() {
+    void undoInPlaceNeedsATenantThatIsKnownToExist() {
         superuser.ok("delete", "/apps/shop/secret", "--yes");
-        assertThat(superuserWithoutToken
-                        .ok(line("restore", backup, "--path", "/"))
-                        .err())
-                .isEmpty();
+        assertThat(superuser.ok(line("restore", backup, "--path", "/")).err()).isEmpty();
         anyone.fails(ExitCode.DENIED, "get", "/apps/shop/secret");
 
         anyone.ok("tenant", "shop", "--delete", "--delete-data", "--yes");
-        superuserWithoutToken.fails(ExitCode.CONFLICT, line("restore", backup, "--path", "/apps"));
-        anyone.ok("tenant", "shop", "--path", "/apps/shop");
-        superuserWithoutToken.ok(line("restore", backup, "--path", "/apps"));
+        anyone.ok("create", "/apps/shop");
+        for (Cli cli : List.of(superuser, superuserWithoutToken, anyone.env("QUORATE_TOKEN", ""))) {
+            assertThat(cli.fails(ExitCode.CONFLICT, line("restore", backup, "--path", "/apps")))
+                    .contains("QUORATE_ENDPOINTS");
+        }
+        anyone.fails(ExitCode.NOT_FOUND, "get", "/apps/shop/secret");
+
+        anyone.ok("tenant", "shop", "--path", "/apps/shop", "--adopt");
+        superuser.ok(line("restore", backup, "--path", "/apps"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.quorate.testkit.Relay;
 import dev.quorate.testkit.TcpServer;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -176,6 +177,20 @@ class SubtreeCommandsTest {
                     .filteredOn(line -> line.contains("\"delete\"") && line.contains("\"/seen"))
                     .hasSameSizeAs(paths);
         });
+    }
+
+    @Test
+    void checkOfAnOpenSubtreeAttemptsNoWrite() throws Exception {
+        var paths = new ArrayList<>(List.of("/open"));
+        for (int i = 0; i < 100; i++) {
+            paths.addAll(List.of("/open/" + i, "/open/" + i + "/a", "/open/" + i + "/a/b"));
+        }
+        Subtrees.create(client, paths, new byte[0]);
+        long before = ensemble.status(1).appliedZxid();
+
+        var unused = SubtreeDelete.list(client, Cli.pipedTo(OutputStream.nullOutputStream()), "/open");
+
+        assertThat(ensemble.status(1).appliedZxid()).isEqualTo(before);
     }
 
     @Test

@@ -73,13 +73,9 @@ public final class TenantExposure {
     }
 
     /** What a copy takes of one tenant, and puts at {@code place}. */
-    private record Part(
-            Tenant tenant,
-            String top,
-            String place,
-            @Nullable String formerRoot) {
+    private record Part(Tenant tenant, String top, String place) {
         boolean isOwned(Denials live) throws KeeperException, InterruptedException {
-            return live.belongsToTenant(place, formerRoot);
+            return live.belongsToTenant(place);
         }
     }
 
@@ -92,8 +88,7 @@ public final class TenantExposure {
                 String place = top.equals(from)
                         ? to
                         : ZnodePath.child(to, top.substring(from.length()).replaceFirst("^/", ""));
-                Tenant former = tree.tenants().containing(place);
-                parts.add(new Part(tenant, top, place, former == null ? null : former.path()));
+                parts.add(new Part(tenant, top, place));
             }
         }
         return parts;
