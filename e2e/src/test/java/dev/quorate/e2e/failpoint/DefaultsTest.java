@@ -155,7 +155,7 @@ class DefaultsTest {
     }
 
     @Test
-    void defaultPolicyBesideAnEarlierOneGoesWithIt() {
+    void defaultPolicyBesideAnEarlierOneOutlastsIt() {
         client.resource(OWN_POLICY).create();
         start();
         assertThat(policies()).containsExactly("own", POLICY);
@@ -163,8 +163,8 @@ class DefaultsTest {
         assertThat(clients()).contains("clients in no namespace", "NetworkPolicy own also selects");
         client.resource(OWN_POLICY).delete();
         recreate(3, () -> {});
-        assertThat(policies()).isEmpty();
-        assertThat(clients()).contains("another policy selected them");
+        assertThat(policies()).containsExactly(POLICY);
+        assertThat(clients()).contains("admits clients in the namespace default. Other clients time out");
         assertThat(Objects.requireNonNull(status().tls()).peers()).isEqualTo("Required");
     }
 

@@ -155,7 +155,7 @@ final class OptionalObjectReader {
         var found = new ArrayList<HasMetadata>();
         find(observed, NetworkPolicy.class, names.networkPolicy(), hasPolicy, false)
                 .ifPresent(found::add);
-        find(observed, NetworkPolicy.class, names.defaultNetworkPolicy(), hasDefault, hasDefault)
+        find(observed, NetworkPolicy.class, names.defaultNetworkPolicy(), hasDefault, mayHaveDefault(observed))
                 .ifPresent(found::add);
         find(observed, Certificate.class, names.issuedCertificate(), hasIssuer, false)
                 .ifPresent(found::add);

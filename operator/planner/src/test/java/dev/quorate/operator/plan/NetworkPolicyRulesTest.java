@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests who can reach the members, by evaluating all policies as a network plugin without ranges of ports would. */
 class NetworkPolicyRulesTest {
@@ -70,17 +72,61 @@ class NetworkPolicyRulesTest {
         assertThat(ports(SHOP)).contains(CLIENT).containsAll(TUNNELS);
         assertThat(ports(NEIGHBOR)).isEmpty();
         assertThat(access()).contains("clients in the namespace shop.");
+    }
 
-        cluster.annotations.remove(Labels.CLIENT_NAMESPACES);
-        cluster.objects.remove(DENY);
-        cluster.reconcile();
-        assertThat(cluster.objects).doesNotContainKey(DEFAULT);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void namespaceIsAdmittedOnlyWhileTheEarlierPolicyIsAbsent(boolean listsShop) {
+        denyIngress(Defaults.OTHER_POLICY);
+        if (listsShop) {
+            annotate("shop");
+        }
+
+        allowIngress();
+        assertThat(ports(NEIGHBOR)).contains(CLIENT);
+        assertThat(ports(OUTSIDER)).contains(ADMIN).doesNotContain(CLIENT, PEER);
+
+        denyIngress();
+        assertThat(ports(NEIGHBOR)).isEmpty();
+        assertThat(ports(SHOP).contains(CLIENT)).isEqualTo(listsShop);
+        assertOperable();
     }
 
     @Test
-    void namespaceThatOurPolicyHasAdmittedStaysAdmitted() {
+    void annotationStillRemovesThePolicyThatHasOutlastedTheEarlierOne() {
+        denyIngress(Defaults.OTHER_POLICY);
+        allowIngress();
+
+        annotate("*");
+        assertThat(cluster.objects).doesNotContainKey(DEFAULT);
+
+        cluster.annotations.remove(Labels.CLIENT_NAMESPACES);
+        cluster.reconcile();
+        assertThat(cluster.objects).as("an ensemble without a policy gets none").doesNotContainKey(DEFAULT);
+    }
+
+    @Test
+    void policyThatMustStayDropsTheNamespaceThatItAdmittedForTheTimeBeing() {
+        denyIngress(Defaults.OTHER_POLICY);
+        allowIngress();
+        cluster.annotations.put(Labels.CLIENT_NAMESPACES, "*");
+
+        denyIngress();
+
+        assertThat(ports(NEIGHBOR)).isEmpty();
+        assertOperable();
+    }
+
+    @Test
+    void namespaceThatAPolicyAdmitsWithoutTheMarkStaysAdmitted() {
         cluster.annotations.put(Labels.CLIENT_NAMESPACES, "shop");
         create(Defaults.OTHER_POLICY);
+        // Release 0.10.0 has stored such policies.
+        Objects.requireNonNull(cluster.objects.get(DEFAULT))
+                .getMetadata()
+                .getAnnotations()
+                .remove(Labels.TEMPORARY_ADMISSION);
+        cluster.reconcile();
 
         denyIngress();
 
@@ -144,6 +190,11 @@ class NetworkPolicyRulesTest {
 
     private void annotate(String namespaces) {
         cluster.annotations.put(Labels.CLIENT_NAMESPACES, namespaces);
+        cluster.reconcile();
+    }
+
+    private void allowIngress() {
+        cluster.objects.remove(DENY);
         cluster.reconcile();
     }
 

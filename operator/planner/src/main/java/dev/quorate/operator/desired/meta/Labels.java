@@ -179,6 +179,9 @@ public final class Labels {
     /** Annotation on Ensembles: further namespaces that the default NetworkPolicy admits, or {@code *} for no policy. */
     public static final String CLIENT_NAMESPACES = EnsembleNames.CLIENT_NAMESPACES_ANNOTATION;
 
+    /** Annotation on the default NetworkPolicy: it admits its namespace only until another policy selects the members. */
+    public static final String TEMPORARY_ADMISSION = "quorate.dev/temporary-admission";
+
     /** Annotation on data PVCs: the member keeps its transaction log on a second PVC. It never changes. */
     public static final String SEPARATE_LOG = "quorate.dev/separate-log";
 

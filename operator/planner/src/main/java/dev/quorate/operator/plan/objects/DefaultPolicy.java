@@ -34,12 +34,14 @@ public final class DefaultPolicy {
 
     private DefaultPolicy() {}
 
-    /** An ensemble that was created beside another policy needs its own only while another one selects the members. */
+    /** An ensemble that was created beside another policy gets its own while one selects the members, and keeps it. */
     public static boolean isWanted(ObservedState observed) {
         Defaults defaults = observed.ensemble().defaults();
         return (isAsked(observed)
                         || defaults == Defaults.ALL
-                        || (defaults == Defaults.OTHER_POLICY && other(observed).isPresent()))
+                        || (defaults == Defaults.OTHER_POLICY
+                                && (other(observed).isPresent()
+                                        || live(observed).isPresent())))
                 && yieldsTo(observed).isEmpty();
     }
 
@@ -93,16 +95,30 @@ public final class DefaultPolicy {
         if (admitsOwnNamespace(observed)) {
             clients.addFirst(NetworkPolicies.ownNamespace());
         }
-        return other(observed).isPresent()
-                ? closed(observed, clients)
-                : NetworkPolicies.openDefault(observed.names(), observed.owner(), clients);
+        if (other(observed).isPresent()) {
+            return closed(observed, clients);
+        }
+        NetworkPolicy open = NetworkPolicies.openDefault(observed.names(), observed.owner(), clients);
+        return alwaysAdmitsOwnNamespace(observed)
+                ? open
+                : open.edit()
+                        .editMetadata()
+                        .addToAnnotations(Labels.TEMPORARY_ADMISSION, "true")
+                        .endMetadata()
+                        .build();
     }
 
     /** Returns a policy that is no longer wanted but {@link #stays}, with the clients that it has. */
     public static Optional<NetworkPolicy> remnant(ObservedState observed) {
-        return live(observed)
-                .filter(policy -> stays(observed))
-                .map(policy -> closed(observed, NetworkPolicies.clientsOf(policy)));
+        return live(observed).filter(policy -> stays(observed)).map(policy -> closed(observed, lastingClients(policy)));
+    }
+
+    private static List<NetworkPolicyPeer> lastingClients(NetworkPolicy policy) {
+        boolean isTemporary =
+                Labels.annotation(policy, Labels.TEMPORARY_ADMISSION).isPresent();
+        return NetworkPolicies.clientsOf(policy).stream()
+                .filter(client -> !(isTemporary && client.equals(NetworkPolicies.ownNamespace())))
+                .toList();
     }
 
     private static NetworkPolicy closed(ObservedState observed, List<NetworkPolicyPeer> clients) {
@@ -113,16 +129,19 @@ public final class DefaultPolicy {
                 observed.planningInputs().operatorNamespace());
     }
 
-    /**
-     * The policy beside which an ensemble was created decides on the Pods of its namespace, unless ours has admitted them
-     * before, or an empty annotation asks for just them.
-     */
     private static boolean admitsOwnNamespace(ObservedState observed) {
+        return other(observed).isEmpty() || alwaysAdmitsOwnNamespace(observed);
+    }
+
+    /**
+     * The policy beside which an ensemble was created decides on the Pods of its namespace, unless an empty annotation asks
+     * for just them, or ours already admits them without a limit.
+     */
+    private static boolean alwaysAdmitsOwnNamespace(ObservedState observed) {
         return observed.ensemble().defaults() != Defaults.OTHER_POLICY
-                || other(observed).isEmpty()
                 || (isAsked(observed) && entries(observed).isEmpty())
                 || live(observed)
-                        .filter(policy -> NetworkPolicies.clientsOf(policy).contains(NetworkPolicies.ownNamespace()))
+                        .filter(policy -> lastingClients(policy).contains(NetworkPolicies.ownNamespace()))
                         .isPresent();
     }
 
