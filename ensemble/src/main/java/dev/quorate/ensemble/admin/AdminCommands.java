@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +56,7 @@ public final class AdminCommands {
      */
     public AdminCommands(
             LoopGateway loop, Supplier<List<String>> tokens, int timeoutMs, Map<String, Command> commands) {
-        this(loop, tokens, timeoutMs, commands, ForkJoinPool.commonPool());
+        this(loop, tokens, timeoutMs, commands, loop.worker());
     }
 
     AdminCommands(

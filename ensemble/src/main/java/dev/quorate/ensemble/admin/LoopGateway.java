@@ -26,14 +26,22 @@ public final class LoopGateway {
     private final Executor loop;
     private final Supplier<MemberView> view;
     private final ScheduledExecutorService probeTimer;
+    private final Executor worker;
     private final long timeoutMs;
 
     /**
      * @param view called on the loop
      * @param probeTimer the threads that receive probes, so that a timeout wakes no other
+     * @param worker receives the results
      * @param timeoutMs how long to wait for the loop
      */
-    public LoopGateway(Executor loop, Supplier<MemberView> view, ScheduledExecutorService probeTimer, long timeoutMs) {
+    public LoopGateway(
+            Executor loop,
+            Supplier<MemberView> view,
+            ScheduledExecutorService probeTimer,
+            Executor worker,
+            long timeoutMs) {
+        this.worker = worker;
         this.probeTimer = probeTimer;
         this.loop = loop;
         this.view = view;
@@ -58,6 +66,10 @@ public final class LoopGateway {
         } catch (CompletionException failure) {
             throw failure.getCause() instanceof TimeoutException ? new NoResponseException(failure) : failure;
         }
+    }
+
+    Executor worker() {
+        return worker;
     }
 
     MemberView awaitView() {
@@ -97,13 +109,15 @@ public final class LoopGateway {
     <T> void call(Function<MemberView, T> work, Consumer<T> onResult, Runnable onFailure) {
         var result = new CompletableFuture<T>();
         loop.execute(() -> result.complete(work.apply(view.get())));
-        var delivered = result.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).thenAcceptAsync(onResult);
-        var unused = delivered.exceptionallyAsync(failure -> {
-            if (!(failure.getCause() instanceof TimeoutException)) {
-                LOG.error("Failed to build an admin response", failure);
-            }
-            onFailure.run();
-            return null;
-        });
+        var delivered = result.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).thenAcceptAsync(onResult, worker);
+        var unused = delivered.exceptionallyAsync(
+                failure -> {
+                    if (!(failure.getCause() instanceof TimeoutException)) {
+                        LOG.error("Failed to build an admin response", failure);
+                    }
+                    onFailure.run();
+                    return null;
+                },
+                worker);
     }
 }

@@ -63,7 +63,7 @@ public final class TopCommand {
         Map<String, TenantStatus.Counts> before = tenants.get().stream()
                 .collect(Collectors.toMap(each -> each.tenant().name(), TenantStatus::counts));
         var result = new CompletableFuture<CommandResult>();
-        CompletableFuture.delayedExecutor(request.durationMs(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(request.durationMs(), TimeUnit.MILLISECONDS, loop.worker())
                 .execute(() -> loop.call(
                         view -> {
                             sampler.stop(sample);

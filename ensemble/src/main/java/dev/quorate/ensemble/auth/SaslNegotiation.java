@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.auth;
 
+import dev.quorate.ensemble.member.port.FileLogin;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -39,6 +41,9 @@ final class SaslNegotiation {
     /** The name that the client has proved. */
     private String principal = "";
 
+    /** Null unless the claimed user's password comes from a file. */
+    private @Nullable FileLogin login;
+
     SaslNegotiation(SaslSettings settings, Tenants tenants) {
         this.tenants = tenants;
         this.settings = settings;
@@ -53,9 +58,9 @@ final class SaslNegotiation {
             if (server == null) {
                 server = startsDigest ? digestServer() : kerberosServer();
             }
-            var login = digestChallenge == null ? null : TenantDigestMd5.verify(digestChallenge, token, tenants);
-            if (login != null) {
-                return login;
+            var tenantLogin = digestChallenge == null ? null : TenantDigestMd5.verify(digestChallenge, token, tenants);
+            if (tenantLogin != null) {
+                return tenantLogin;
             }
             byte[] answer = server.evaluateResponse(token.toArray());
             digestChallenge = startsDigest ? answer : null;
@@ -70,7 +75,7 @@ final class SaslNegotiation {
         String id = settings.rules().idOf(principal);
         boolean provedSuperPassword = settings.superPasswordIsSet() && claimedUser.equals(AuthIdentity.SUPER_USER);
         return new SaslAuthenticator.Authenticated(
-                id, provedSuperPassword || settings.superusers().contains(id), reply);
+                id, provedSuperPassword || settings.superusers().contains(id), reply, login);
     }
 
     private SaslServer digestServer() throws SaslException {
@@ -86,6 +91,7 @@ final class SaslNegotiation {
         if (kerberos == null) {
             throw new SaslException("it does not use DIGEST-MD5, and this member offers no other mechanism");
         }
+        kerberos.requireSaneKeytab();
         // Without a server name, the subject alone selects the keys, and the JDK makes no DNS lookup.
         return Subject.callAs(
                 kerberos.subject(),
@@ -100,11 +106,12 @@ final class SaslNegotiation {
                 realm.setText(realm.getDefaultText());
             } else if (callback instanceof PasswordCallback password) {
                 var passwords = settings.passwords();
-                String found = passwords == null ? null : passwords.find(claimedUser);
+                Password found = passwords == null ? null : passwords.find(claimedUser);
                 if (found == null) {
                     throw new SaslException(tenants.named(claimedUser) == null ? "unknown user" : "wrong password");
                 }
-                password.setPassword(found.toCharArray());
+                password.setPassword(found.text().toCharArray());
+                login = found.login();
             } else if (callback instanceof AuthorizeCallback authorize) {
                 // The authorization id is whatever the client sends, so it never becomes the identity.
                 principal = authorize.getAuthenticationID();

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.auth;
 
+import dev.quorate.ensemble.member.port.Password;
 import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,6 @@ public record SaslSettings(
     public interface Passwords {
         /** Returns null for an unknown user. */
         @Nullable
-        String find(String user) throws IOException;
+        Password find(String user) throws IOException;
     }
 }

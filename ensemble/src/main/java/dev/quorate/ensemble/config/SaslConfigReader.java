@@ -4,11 +4,11 @@ import dev.quorate.admin.MemberStatus.UnusableFile;
 import dev.quorate.ensemble.auth.KerberosService;
 import dev.quorate.ensemble.auth.PrincipalRules;
 import dev.quorate.ensemble.auth.SaslSettings;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class SaslConfigReader {
     private static final String USER_PREFIX = "user_";
     private static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
-
-    /** A status shows a limited number of files, which must leave room for the TLS files. */
-    private static final int MAX_REPORTED_USERS = 5;
 
     private final ConfigFile file;
     private final SettingValues values;
@@ -52,9 +49,9 @@ final class SaslConfigReader {
         if (file.has(Settings.KERBEROS_KEYTAB)) {
             addKerberos(values.get(Settings.KERBEROS_KEYTAB).toString(), KerberosService.ANY_PRINCIPAL);
         }
-        Path usersDir = usersDir();
+        UserFiles users = userFiles();
         boolean hasSuperPassword = file.has(Settings.SUPER_PASSWORD_FILE);
-        boolean hasPasswords = hasPasswordModule || usersDir != null || hasSuperPassword;
+        boolean hasPasswords = hasPasswordModule || users != null || hasSuperPassword;
         if (!hasPasswords && kerberos == null) {
             return null;
         }
@@ -69,10 +66,11 @@ final class SaslConfigReader {
         var listed = Map.copyOf(jaasUsers);
         SaslSettings.Passwords passwords = user -> {
             if (hasSuperPassword && user.equals(AuthIdentity.SUPER_USER)) {
-                String password = secrets.superPassword();
-                return password.isEmpty() ? null : password; // or a revoked password would admit the empty one
+                return secrets.superPassword();
+            } else if (listed.containsKey(user)) {
+                return new Password(listed.get(user), null);
             }
-            return listed.containsKey(user) || usersDir == null ? listed.get(user) : readPassword(usersDir, user);
+            return users == null ? null : users.find(user);
         };
         return new SaslSettings(
                 hasPasswords ? passwords : null,
@@ -101,7 +99,7 @@ final class SaslConfigReader {
     }
 
     /** Some of ZooKeeper's images run as root, which can read every file. */
-    private static String describe(IOException failure) {
+    static String describe(IOException failure) {
         return TextFiles.describe(failure)
                 + (failure instanceof AccessDeniedException
                         ? ". The member runs as user " + user() + ": let that user read the file, with chown or chmod"
@@ -163,8 +161,14 @@ final class SaslConfigReader {
 
     private static @Nullable String keytabProblem(Path keytab) {
         try {
-            byte[] content = Files.readAllBytes(keytab);
-            return content.length < 2 || content[0] != 5 ? "The file " + keytab + " is not a keytab" : null;
+            String problem = KerberosService.attributeProblem(keytab);
+            if (problem != null) {
+                return problem;
+            }
+            try (var in = Files.newInputStream(keytab)) {
+                byte[] version = in.readNBytes(2);
+                return version.length < 2 || version[0] != 5 ? "The file " + keytab + " is not a keytab" : null;
+            }
         } catch (IOException unreadable) {
             return "Cannot read the keytab " + keytab + ": " + describe(unreadable);
         }
@@ -172,7 +176,8 @@ final class SaslConfigReader {
 
     /** Checks a file now and while the member runs. Returns whether it is usable now. */
     private boolean check(Supplier<@Nullable String> problem) {
-        secrets.alsoCheck(() -> Stream.ofNullable(problem.get()).map(message -> new UnusableFile(message, true)));
+        secrets.loginFiles()
+                .add(() -> Stream.ofNullable(problem.get()).map(message -> new UnusableFile(message, true)));
         String found = problem.get();
         if (found != null) {
             file.problem(found);
@@ -180,55 +185,14 @@ final class SaslConfigReader {
         return found == null;
     }
 
-    private @Nullable Path usersDir() {
+    private @Nullable UserFiles userFiles() {
         if (!file.has(Settings.SASL_USERS_DIR)) {
             return null;
         }
-        Path directory = values.get(Settings.SASL_USERS_DIR);
-        check(() -> Files.isDirectory(directory) && Files.isReadable(directory)
-                ? null
-                : Settings.SASL_USERS_DIR + " " + directory + " is not a readable directory");
-        secrets.alsoCheck(() -> unusablePasswords(directory).stream());
-        return directory;
-    }
-
-    /** Such a file refuses only its own user, so it prevents no start. */
-    private static List<UnusableFile> unusablePasswords(Path directory) {
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.filter(entry -> isUserName(entry.getFileName().toString()))
-                    .sorted()
-                    .flatMap(entry -> Stream.ofNullable(passwordProblem(entry)))
-                    .limit(MAX_REPORTED_USERS)
-                    .map(problem -> new UnusableFile(problem + ". No secret of this file is accepted", false))
-                    .toList();
-        } catch (IOException | UncheckedIOException reportedForTheDirectory) {
-            return List.of();
-        }
-    }
-
-    private static @Nullable String passwordProblem(Path entry) {
-        String subject = "password file " + entry;
-        if (!Files.isRegularFile(entry)) {
-            return Files.isSymbolicLink(entry) && !Files.exists(entry) ? "The " + subject + " is a broken link" : null;
-        }
-        try {
-            return TextFiles.readValue(entry).isEmpty() ? "The " + subject + " is empty" : null;
-        } catch (IOException unreadable) {
-            return "Cannot read the " + subject + ": " + describe(unreadable);
-        }
-    }
-
-    /** The name comes from the client. It must be a plain file name, and not one of Kubernetes' hidden links. */
-    private static boolean isUserName(String name) {
-        return name.matches("[^./\\\\\\p{Cntrl}][^/\\\\\\p{Cntrl}]*");
-    }
-
-    private static @Nullable String readPassword(Path directory, String user) throws IOException {
-        if (!isUserName(user) || !Files.isRegularFile(directory.resolve(user))) {
-            return null;
-        }
-        String password = TextFiles.readValue(directory.resolve(user));
-        return password.isEmpty() ? null : password;
+        var users = new UserFiles(values.get(Settings.SASL_USERS_DIR));
+        check(users::directoryProblem);
+        secrets.loginFiles().setUsers(users);
+        return users;
     }
 
     private PrincipalRules rules() {

@@ -20,7 +20,7 @@ final class SecretFile {
     static final int MIN_KEY_BYTES = 16;
 
     /** Editors and deployment tools remove or empty a file for a moment. These readings span 5 s. */
-    private static final int READINGS_UNTIL_REVOKED = 3;
+    static final int READINGS_UNTIL_REVOKED = 3;
 
     private final Setting<Path> setting;
     private final Path path;
@@ -29,12 +29,22 @@ final class SecretFile {
     private String secret = "";
     private int revokingReadings;
     private @Nullable String problem;
+    private boolean preventsStart;
+
+    /** What a reading has found. */
+    enum State {
+        USABLE,
+        /** Deleted or emptied, which is how an administrator revokes a secret. */
+        REMOVED,
+        DAMAGED,
+        /** An I/O error, which says nothing about the file's content. */
+        UNKNOWN
+    }
 
     /**
      * @param secret empty if there is a problem, or no alternate. A key has one character for each byte
-     * @param revokes whether the problem comes from a change of the file, unlike an I/O error
      */
-    record Reading(String secret, @Nullable String problem, boolean revokes) {
+    record Reading(String secret, @Nullable String problem, State state) {
         @Override
         public String toString() {
             return "(secret)";
@@ -63,14 +73,16 @@ final class SecretFile {
         } catch (IOException unreadable) {
             boolean isMissing = unreadable instanceof NoSuchFileException;
             if (isMissing && isAlternate) {
-                return new Reading("", null, false);
+                return new Reading("", null, State.USABLE);
             }
             // A file that root has replaced often belongs to root.
-            boolean revokes = isMissing
-                    || unreadable instanceof AccessDeniedException
-                    || unreadable instanceof Utf8.UndecodableException;
+            boolean isDamaged =
+                    unreadable instanceof AccessDeniedException || unreadable instanceof Utf8.UndecodableException;
+            State present = isDamaged ? State.DAMAGED : State.UNKNOWN;
             return new Reading(
-                    "", "Cannot read " + setting + " " + path + ": " + TextFiles.describe(unreadable), revokes);
+                    "",
+                    "Cannot read " + setting + " " + path + ": " + TextFiles.describe(unreadable),
+                    isMissing ? State.REMOVED : present);
         }
     }
 
@@ -79,25 +91,27 @@ final class SecretFile {
         String key = Files.readString(path, StandardCharsets.ISO_8859_1).strip();
         return key.length() < MIN_KEY_BYTES
                 ? tooShort("The key in " + path + " is shorter than " + MIN_KEY_BYTES + " bytes")
-                : new Reading(key, null, false);
+                : new Reading(key, null, State.USABLE);
     }
 
     private Reading readText() throws IOException {
         String text = TextFiles.readValue(path);
-        return text.isEmpty() ? tooShort(setting + " " + path + " is empty") : new Reading(text, null, false);
+        return text.isEmpty() ? tooShort(setting + " " + path + " is empty") : new Reading(text, null, State.USABLE);
     }
 
     /** A new secret would differ from that of the other members, and a new peer key would lock this member out. */
     private static Reading tooShort(String defect) {
-        return new Reading("", defect + ". All members need the same secret: copy the file from another member", true);
+        return new Reading(
+                "", defect + ". All members need the same secret: copy the file from another member", State.REMOVED);
     }
 
     void apply(Reading reading) {
         problem = reading.problem();
+        preventsStart = reading.state() != State.REMOVED || isFor(Settings.PEER_KEY_FILE);
         if (problem == null) {
             secret = reading.secret();
             revokingReadings = 0;
-        } else if (reading.revokes() && isRevocable() && ++revokingReadings >= READINGS_UNTIL_REVOKED) {
+        } else if (reading.state() != State.UNKNOWN && isRevocable() && ++revokingReadings >= READINGS_UNTIL_REVOKED) {
             secret = "";
         }
     }
@@ -110,6 +124,6 @@ final class SecretFile {
     @Nullable
     UnusableFile unusable() {
         String effect = secret.isEmpty() ? "No secret of this file is accepted" : "Keeping the previous secret";
-        return problem == null ? null : new UnusableFile(problem + ". " + effect, true);
+        return problem == null ? null : new UnusableFile(problem + ". " + effect, preventsStart);
     }
 }

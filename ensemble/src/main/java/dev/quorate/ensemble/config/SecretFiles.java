@@ -1,13 +1,15 @@
 package dev.quorate.ensemble.config;
 
 import dev.quorate.admin.MemberStatus.UnusableFile;
+import dev.quorate.ensemble.member.port.FileLogin;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.Settings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,10 @@ public final class SecretFiles {
     private static final List<String> BYTE_ORDER_MARKS = List.of("ï»¿", "ÿþ", "þÿ");
 
     /** Each list has the secret and then its alternate. A key has one character for each byte. */
-    private record Contents(List<String> peerKeys, List<String> adminTokens, List<String> superPassword) {
+    private record Contents(
+            List<String> peerKeys,
+            List<String> adminTokens,
+            @Nullable Password superPassword) {
         @Override
         public String toString() {
             return "(secret)";
@@ -34,7 +39,7 @@ public final class SecretFiles {
 
     private final List<String> inlinePeerKeys;
     private final List<SecretFile> files = new ArrayList<>();
-    private final List<Supplier<Stream<UnusableFile>>> otherChecks = new ArrayList<>();
+    private final LoginFiles loginFiles = new LoginFiles();
     private List<SecretFile.Reading> applied = List.of();
     private volatile Contents contents;
     private volatile List<UnusableFile> unusable = List.of();
@@ -63,10 +68,13 @@ public final class SecretFiles {
                 }
             }
         }
-        contents = apply(read());
-        applied.stream()
-                .flatMap(reading -> Stream.ofNullable(reading.problem()))
-                .forEach(file::problem);
+        contents = apply(read(), null);
+        for (int i = 0; i < files.size(); i++) {
+            UnusableFile found = files.get(i).unusable();
+            if (found != null && found.preventsStart()) {
+                file.problem(Objects.requireNonNull(applied.get(i).problem()));
+            }
+        }
         if (contents.peerKeys().stream().limit(1).anyMatch(SecretFiles::hasByteOrderMark)) {
             file.warning("The key in " + file.text(Settings.PEER_KEY_FILE) + " starts with a byte order mark, which"
                     + " counts as part of the key: give every member an exact copy of this file");
@@ -85,23 +93,23 @@ public final class SecretFiles {
         return contents.adminTokens();
     }
 
-    /** Returns an empty string if there is no such password. */
-    public String superPassword() {
-        return contents.superPassword().stream().findFirst().orElse("");
+    /** Returns null if there is no such password. */
+    public @Nullable Password superPassword() {
+        return contents.superPassword();
     }
 
-    /** Also reports files that are read at each login. */
-    void alsoCheck(Supplier<Stream<UnusableFile>> check) {
-        otherChecks.add(check);
+    public LoginFiles loginFiles() {
+        return loginFiles;
     }
 
+    /** Includes those of the {@link #loginFiles}. */
     public List<UnusableFile> unusableFiles() {
-        return unusable;
+        return Stream.concat(unusable.stream(), loginFiles.unusable()).toList();
     }
 
     /** Whether {@link #reload} has anything to read. */
     public boolean hasFiles() {
-        return !files.isEmpty() || !otherChecks.isEmpty();
+        return !files.isEmpty();
     }
 
     /** Reads the files again, and returns whether a secret has changed. May block. Only one thread may call this. */
@@ -112,7 +120,7 @@ public final class SecretFiles {
             return false;
         }
         Contents before = contents;
-        contents = apply(readings);
+        contents = apply(readings, before.superPassword());
         return !contents.equals(before);
     }
 
@@ -120,19 +128,31 @@ public final class SecretFiles {
         return files.stream().map(SecretFile::read).toList();
     }
 
-    private Contents apply(List<SecretFile.Reading> readings) {
+    private Contents apply(List<SecretFile.Reading> readings, @Nullable Password previousSuper) {
         for (int i = 0; i < files.size(); i++) {
             files.get(i).apply(readings.get(i));
         }
         applied = readings;
-        unusable = Stream.concat(
-                        files.stream().flatMap(file -> Stream.ofNullable(file.unusable())),
-                        otherChecks.stream().flatMap(Supplier::get))
+        unusable = files.stream()
+                .flatMap(file -> Stream.ofNullable(file.unusable()))
                 .toList();
         return new Contents(
                 inlinePeerKeys.isEmpty() ? secretsFor(Settings.PEER_KEY_FILE) : inlinePeerKeys,
                 secretsFor(Settings.ADMIN_TOKEN_FILE),
-                secretsFor(Settings.SUPER_PASSWORD_FILE));
+                replaceSuperPassword(previousSuper));
+    }
+
+    /** Revokes the logins with the previous password, unless it is still in force. */
+    private @Nullable Password replaceSuperPassword(@Nullable Password previous) {
+        List<String> texts = secretsFor(Settings.SUPER_PASSWORD_FILE);
+        if (previous != null && texts.contains(previous.text())) {
+            return previous;
+        } else if (previous != null) {
+            Objects.requireNonNull(previous.login()).revoke();
+        }
+        return texts.isEmpty()
+                ? null
+                : new Password(texts.getFirst(), new FileLogin("the superuser's password is replaced or removed"));
     }
 
     private List<String> secretsFor(Setting<Path> setting) {

@@ -273,6 +273,11 @@ public final class Member implements Loop.Handler {
         return clients.rebalance(targetConnections);
     }
 
+    /** Closes the connections that have logged in with a password or a certificate that is revoked now. */
+    public void closeRevokedClients() {
+        clients.closeRevoked();
+    }
+
     /** Returns the order in which a shutdown closes the TLS connections that are open now. */
     public ShutdownOrder shutdownOrder() {
         return clients.shutdownOrder();

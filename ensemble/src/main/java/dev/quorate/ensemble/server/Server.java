@@ -6,6 +6,7 @@ import dev.quorate.admin.Routes;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
+import dev.quorate.ensemble.admin.AdminThreads;
 import dev.quorate.ensemble.admin.ClientCommands;
 import dev.quorate.ensemble.admin.CommandPages;
 import dev.quorate.ensemble.admin.Diagnostics;
@@ -101,6 +102,7 @@ public final class Server implements AutoCloseable {
 
     private final BuildInfo build;
     private final Latencies latencies = new Latencies();
+    private final AdminThreads adminThreads = new AdminThreads();
     private final Network network;
     private final MemberTls tls;
     private final PeerTransport transport;
@@ -179,7 +181,7 @@ public final class Server implements AutoCloseable {
                         transport,
                         clusterId -> restart.complete(current -> yieldTo(current, clusterId)),
                         lost -> RecoverySteps.of(config, lost));
-        security = new SecurityServices(config, transport, loopExecutor);
+        security = new SecurityServices(config, transport, tls, loopExecutor, this::closeRevokedClients);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         var context = new MemberContext(
                 ComponentSettings.member(config, live, this::onClientPortPublished, security.forClients()),
@@ -202,7 +204,7 @@ public final class Server implements AutoCloseable {
                 failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
         loopExecutor.bind(loop::post);
         storage.setListener(member.disk());
-        var ask = new LoopGateway(loopExecutor, this::observe, network.clients(), ANSWER_TIMEOUT_MS);
+        var ask = new LoopGateway(loopExecutor, this::observe, network.clients(), adminThreads, ANSWER_TIMEOUT_MS);
         var metrics = new ZooKeeperMetrics(
                 latencies,
                 new ClientMetrics(),
@@ -268,7 +270,7 @@ public final class Server implements AutoCloseable {
         server.listen(config);
         boolean adminListens = server.listenForAdmin(config);
         server.security.start();
-        server.tls.start();
+        server.adminThreads.start();
         server.loop.start();
         server.loop.post(server.member::start);
         server.watermarkThread.start();
@@ -306,6 +308,7 @@ public final class Server implements AutoCloseable {
             loop.stop();
             http.close();
             metricsHttp.close();
+            adminThreads.close();
             clients.close();
             transport.close();
             tls.close();
@@ -546,6 +549,10 @@ public final class Server implements AutoCloseable {
         close();
         FileStorage.restoreQuarantined(
                 new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()));
+    }
+
+    private void closeRevokedClients() {
+        member.closeRevokedClients();
     }
 
     private PeerView peerView() {

@@ -40,7 +40,12 @@ class AdminCommandsTest {
         var member = memberView(peer);
         var response = new CompletableFuture<String>();
         new AdminCommands(
-                        new LoopGateway(Runnable::run, () -> member, ForkJoinPool.commonPool(), 1000),
+                        new LoopGateway(
+                                Runnable::run,
+                                () -> member,
+                                ForkJoinPool.commonPool(),
+                                ForkJoinPool.commonPool(),
+                                1000),
                         () -> token.isEmpty() ? List.of() : List.of(token),
                         1000,
                         Map.of("/v1/handover", handOver::handOver))
@@ -165,6 +170,7 @@ class AdminCommandsTest {
                                 Runnable::run,
                                 () -> memberView(view(RoleName.FOLLOWING, 3, true)),
                                 ForkJoinPool.commonPool(),
+                                ForkJoinPool.commonPool(),
                                 1000),
                         () -> List.of("secret"),
                         1000,
@@ -229,7 +235,11 @@ class AdminCommandsTest {
             throw new IllegalStateException("Planted failure");
         };
         var gateway = new LoopGateway(
-                Runnable::run, () -> memberView(view(RoleName.LEADING, 1, true)), ForkJoinPool.commonPool(), 1000);
+                Runnable::run,
+                () -> memberView(view(RoleName.LEADING, 1, true)),
+                ForkJoinPool.commonPool(),
+                ForkJoinPool.commonPool(),
+                1000);
         var commands = new AdminCommands(gateway, () -> List.of("secret"), 1000, Map.of("/v1/level", failing));
         Map.of("secret", 500, "wrong", 401).forEach((bearer, expected) -> {
             var status = new CompletableFuture<Integer>();

@@ -285,7 +285,12 @@ class AdminPagesTest {
                 List::of);
         var response = new CompletableFuture<String>();
         new AdminPages(
-                        new LoopGateway(loop, () -> memberView(status), ForkJoinPool.commonPool(), 50),
+                        new LoopGateway(
+                                loop,
+                                () -> memberView(status),
+                                ForkJoinPool.commonPool(),
+                                ForkJoinPool.commonPool(),
+                                50),
                         metrics,
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
                         () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null, false),

@@ -20,6 +20,7 @@ class DiagnosticsRouteTest {
                 throw new AssertionError("The loop has run");
             },
             ForkJoinPool.commonPool(),
+            ForkJoinPool.commonPool(),
             60_000);
     private final AdminCommands commands = new AdminCommands(
             stuckLoop,

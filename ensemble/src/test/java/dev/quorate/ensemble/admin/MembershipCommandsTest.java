@@ -162,7 +162,12 @@ class MembershipCommandsTest {
         });
         var response = new CompletableFuture<String>();
         new AdminCommands(
-                        new LoopGateway(Runnable::run, () -> memberView, ForkJoinPool.commonPool(), 1000),
+                        new LoopGateway(
+                                Runnable::run,
+                                () -> memberView,
+                                ForkJoinPool.commonPool(),
+                                ForkJoinPool.commonPool(),
+                                1000),
                         () -> List.of("secret"),
                         timeoutMs,
                         Map.of(

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Tenants;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
@@ -57,7 +59,8 @@ class SaslServiceTest {
         }
     }
 
-    private static SaslService service(SaslSettings.Passwords passwords) {
+    private static SaslService service(UnaryOperator<String> texts) {
+        SaslSettings.Passwords passwords = user -> new Password(texts.apply(user), null);
         var rules = new PrincipalRules("DEFAULT", "", false, false);
         return new SaslService(new SaslSettings(passwords, null, rules, Set.of("admin"), false), Runnable::run);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.auth.SaslSettings;
+import dev.quorate.ensemble.member.port.Password;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,9 +40,9 @@ class SaslConfigTest {
                 };""".replace("\n", "\r\n");
         var passwords = Objects.requireNonNull(sasl(load(text, "")).passwords());
 
-        assertThat(passwords.find("alice")).isEqualTo("a \"b\" // c;");
-        assertThat(passwords.find("kafka-1.x")).isEqualTo("unquoted");
-        assertThat(passwords.find("bob")).isEqualTo(System.getProperty("java.version"));
+        assertThat(passwords.find("alice")).isEqualTo(new Password("a \"b\" // c;", null));
+        assertThat(passwords.find("kafka-1.x")).isEqualTo(new Password("unquoted", null));
+        assertThat(passwords.find("bob")).isEqualTo(new Password(System.getProperty("java.version"), null));
         assertThat(passwords.find("retired")).isNull();
         assertThat(passwords.find("eve")).isNull();
     }
@@ -96,7 +97,7 @@ class SaslConfigTest {
     @ValueSource(strings = {"plain.PlainLoginModule", "scram.ScramLoginModule"})
     void kafkasModulesCarryUsers(String module) throws Exception {
         var config = load("Server { org.apache.kafka.common.security." + module + " required user_a=b; };", "");
-        assertThat(Objects.requireNonNull(sasl(config).passwords()).find("a")).isEqualTo("b");
+        assertThat(Objects.requireNonNull(sasl(config).passwords()).find("a")).isEqualTo(new Password("b", null));
     }
 
     @ParameterizedTest
@@ -120,7 +121,7 @@ class SaslConfigTest {
     @Test
     void byteOrderMarkIsNotPartOfTheFirstSectionsName() throws Exception {
         var config = load("\uFEFFServer { " + MODULE + " required user_a=\"bö\"; };", "");
-        assertThat(Objects.requireNonNull(sasl(config).passwords()).find("a")).isEqualTo("bö");
+        assertThat(Objects.requireNonNull(sasl(config).passwords()).find("a")).isEqualTo(new Password("bö", null));
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
@@ -226,7 +227,7 @@ class ContainerConfigTest {
                 "ZOO_SERVER_PASSWORDS_FILE=" + write("passwords", "first,\"second\\\n"));
         assertThat(config.get(Settings.REQUIRE_SASL)).isTrue();
         var passwords = requireNonNull(requireNonNull(config.sasl()).passwords());
-        assertThat(passwords.find("b")).isEqualTo("\"second\\");
+        assertThat(passwords.find("b")).isEqualTo(new Password("\"second\\", null));
         assertThat(passwords.find("c")).isNull();
         assertThat(config.warnings()).anyMatch(warning -> warning.startsWith("ALLOW_ANONYMOUS_LOGIN has no effect"));
     }

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.client.diagnostics.WriteAudit;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.member.port.FileLogin;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -47,6 +48,7 @@ final class AuthGate {
     private final SessionMetrics metrics;
     private final WriteAudit audit;
     private final TenantClients tenants;
+    private final RevokedClients revoked;
     private final Consumer<Client> closer;
     private final BiConsumer<Client, List<ClientRequest>> resume;
 
@@ -56,6 +58,7 @@ final class AuthGate {
             Authentication authentication,
             SessionMetrics metrics,
             TenantClients tenants,
+            RevokedClients revoked,
             BiConsumer<Client, List<ClientRequest>> resume) {
         this.settings = context.settings();
         this.replica = context.replica();
@@ -65,6 +68,7 @@ final class AuthGate {
         this.authentication = authentication;
         this.metrics = metrics;
         this.tenants = tenants;
+        this.revoked = revoked;
         this.resume = resume;
     }
 
@@ -100,7 +104,12 @@ final class AuthGate {
             closer.accept(client);
             return;
         }
-        Caller caller = authentication.authenticate(client.caller(), auth.scheme(), auth.credentials());
+        FileLogin superLogin = authentication.superLogin(auth);
+        if (closesAsRevoked(client, superLogin)) {
+            return;
+        }
+        Caller caller =
+                authentication.authenticate(client.caller(), auth.scheme(), auth.credentials(), superLogin != null);
         Tenant named = caller == null
                 ? null
                 : Authentication.tenantNamedBy(auth, replica.tree().tenants());
@@ -156,12 +165,15 @@ final class AuthGate {
                 refusals.onSaslOverloaded(client);
                 closer.accept(client);
             }
-            case SaslAuthenticator.Authenticated proved ->
-                onSaslProved(
-                        client,
-                        xid,
-                        authentication.withSaslUser(client.caller(), proved.user(), proved.superuser()),
-                        proved.token());
+            case SaslAuthenticator.Authenticated proved -> {
+                if (!closesAsRevoked(client, proved.login())) {
+                    onSaslProved(
+                            client,
+                            xid,
+                            authentication.withSaslUser(client.caller(), proved.user(), proved.superuser()),
+                            proved.token());
+                }
+            }
             case SaslAuthenticator.TenantLogin login ->
                 onSaslProved(
                         client,
@@ -169,6 +181,15 @@ final class AuthGate {
                         Authentication.withTenantLogin(client.caller(), login.tenant(), login.passwordHash()),
                         login.token());
         }
+    }
+
+    /** Remembers the file that admits the client. It may have been revoked since it was read. */
+    private boolean closesAsRevoked(Client client, @Nullable FileLogin login) {
+        if (login == null) {
+            return false;
+        }
+        client.addFileLogin(login);
+        return revoked.closeAmong(List.of(client));
     }
 
     /** @param caller null if the identities would exceed a limit */

@@ -2,7 +2,9 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.FileLogin;
 import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
@@ -44,7 +46,7 @@ final class Authentication {
     private final MessageDigest hash;
     private final Set<String> ensembleNames;
     private final boolean skipAcl;
-    private final Supplier<String> superPassword;
+    private final Supplier<@Nullable Password> superPassword;
     private final String x509Superuser;
     private final String saslAlias;
 
@@ -168,7 +170,7 @@ final class Authentication {
      * the credentials are missing, or the identities would exceed a limit.
      */
     @Nullable
-    Caller authenticate(Caller caller, String scheme, @Nullable Bytes credentials) {
+    Caller authenticate(Caller caller, String scheme, @Nullable Bytes credentials, boolean hasSuperPassword) {
         return switch (scheme) {
             case "ip", ENSEMBLE -> caller;
             // The TLS handshake has already added this identity.
@@ -178,9 +180,23 @@ final class Authentication {
             case DIGEST ->
                 !digestEnabled || credentials == null || credentials.length() > MAX_BYTES
                         ? null
-                        : digest(caller, credentials.toArray());
+                        : digest(caller, credentials.toArray(), hasSuperPassword);
             default -> null;
         };
+    }
+
+    /** Returns the login of the superuser's password file, or null unless an auth request has that password. */
+    @Nullable
+    FileLogin superLogin(Request.Auth auth) {
+        Password password = superPassword.get();
+        if (password == null
+                || !auth.scheme().equals(DIGEST)
+                || auth.credentials() == null
+                || auth.credentials().length() > MAX_BYTES) {
+            return null;
+        }
+        byte[] expected = (AuthIdentity.SUPER_USER + ":" + password.text()).getBytes(StandardCharsets.UTF_8);
+        return MessageDigest.isEqual(auth.credentials().toArray(), expected) ? password.login() : null;
     }
 
     /** Returns the approximate size that the identities add to each of the caller's transactions. */
@@ -194,18 +210,12 @@ final class Authentication {
         return bytes;
     }
 
-    private @Nullable Caller digest(Caller caller, byte[] userAndPassword) {
+    private @Nullable Caller digest(Caller caller, byte[] userAndPassword, boolean hasSuperPassword) {
         String user = userOf(userAndPassword);
         String id = user + ":" + Base64.getEncoder().encodeToString(hash.digest(userAndPassword));
         boolean hasSuperDigest =
                 superDigest.length > 0 && MessageDigest.isEqual(superDigest, id.getBytes(StandardCharsets.UTF_8));
-        return extend(caller, new AuthIdentity(DIGEST, id), hasSuperDigest || hasSuperPassword(userAndPassword));
-    }
-
-    private boolean hasSuperPassword(byte[] userAndPassword) {
-        String password = superPassword.get();
-        byte[] expected = (AuthIdentity.SUPER_USER + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return !password.isEmpty() && MessageDigest.isEqual(userAndPassword, expected);
+        return extend(caller, new AuthIdentity(DIGEST, id), hasSuperDigest || hasSuperPassword);
     }
 
     /** Returns null if the identities would exceed a limit. */

@@ -5,12 +5,14 @@ import dev.quorate.ensemble.member.client.diagnostics.Requester;
 import dev.quorate.ensemble.member.client.order.ClientOutput;
 import dev.quorate.ensemble.member.client.order.RequestPipeline;
 import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.FileLogin;
 import dev.quorate.ensemble.member.session.SessionLease;
 import dev.quorate.ensemble.member.session.SessionReporter;
 import dev.quorate.ensemble.tree.model.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ final class Client implements Requester, SessionReporter.LocalSession {
 
     private Caller caller;
     private int identityBytes;
+    private List<FileLogin> fileLogins = List.of();
     private @Nullable TenantShare tenant;
     private boolean closed;
     private boolean sessionLeft;
@@ -164,6 +167,17 @@ final class Client implements Requester, SessionReporter.LocalSession {
     void setAuthenticated(Caller authenticated) {
         caller = authenticated;
         identityBytes = Authentication.identityBytes(authenticated);
+    }
+
+    /** The password files that have admitted this connection. */
+    List<FileLogin> fileLogins() {
+        return fileLogins;
+    }
+
+    void addFileLogin(FileLogin login) {
+        if (!fileLogins.contains(login)) {
+            fileLogins = Stream.concat(fileLogins.stream(), Stream.of(login)).toList();
+        }
     }
 
     /** Returns null unless a SASL negotiation is in progress. */

@@ -77,6 +77,7 @@ public final class ClientTable implements ClientListener {
     private final Authentication authentication;
     private final AuthGate authGate;
     private final TenantClients tenants;
+    private final RevokedClients revoked;
     private final SessionMetrics metrics = new SessionMetrics();
     private final RequestSampler sampler = new RequestSampler();
     private final ConnectionShedder shedder = new ConnectionShedder();
@@ -154,7 +155,8 @@ public final class ClientTable implements ClientListener {
         var context = new ClientContext(settings, clock, replica, forwarder, refusals, audit, this::close);
         this.executor = new RequestExecutor(context, stages, time, diskPressure, contact, slow);
         this.tenants = new TenantClients(context, byConnection::size);
-        this.authGate = new AuthGate(context, authentication, metrics, tenants, this::process);
+        this.revoked = new RevokedClients(context, log);
+        this.authGate = new AuthGate(context, authentication, metrics, tenants, revoked, this::process);
     }
 
     @Override
@@ -169,6 +171,9 @@ public final class ClientTable implements ClientListener {
         client.beginHandshake(sessionId != 0, settings.negotiate(timeoutMs));
         byConnection.put(connection, client);
         inHandshake.add(client);
+        if (revoked.closeAmong(List.of(client))) {
+            return;
+        }
         if (readOnly.isActive()) {
             handshake.startReadOnly(client, lastZxidSeen, timeoutMs, sessionId, password, readOnly);
         } else {
@@ -322,6 +327,11 @@ public final class ClientTable implements ClientListener {
     /** Applies a change of the tenants to the connected clients. */
     public void onTenantsChanged() {
         tenants.onTenantsChanged(List.copyOf(byConnection.values()));
+    }
+
+    /** Closes the connections whose password file or certificate is revoked. */
+    public void closeRevoked() {
+        revoked.closeAmong(List.copyOf(byConnection.values()));
     }
 
     /** Returns the state of each tenant, sorted by name. */

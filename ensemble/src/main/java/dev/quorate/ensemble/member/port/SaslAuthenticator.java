@@ -32,9 +32,13 @@ public interface SaslAuthenticator {
      *
      * @param user the id of its {@code sasl} identity
      * @param token the server's last token, if the mechanism has one
+     * @param login null unless a password file has admitted the client
      */
     record Authenticated(
-            String user, boolean superuser, @Nullable Bytes token) implements Result {}
+            String user,
+            boolean superuser,
+            @Nullable Bytes token,
+            @Nullable FileLogin login) implements Result {}
 
     /** The client has proved one of a tenant's passwords. */
     record TenantLogin(Tenant tenant, String passwordHash, Bytes token) implements Result {}

@@ -25,7 +25,7 @@ final class WarmUpGate extends ChannelInboundHandlerAdapter {
         held.add((Channel) connection);
         if (held.size() == 1) {
             context.channel().config().setAutoRead(false);
-            var unused = CompletableFuture.runAsync(warmUp)
+            var unused = CompletableFuture.runAsync(warmUp, Thread::startVirtualThread)
                     .whenCompleteAsync((done, failure) -> open(context), context.executor());
         }
     }

@@ -4,6 +4,7 @@ import dev.quorate.admin.LimitStatus;
 import dev.quorate.admin.TlsStatus;
 import dev.quorate.admin.tls.Certificates;
 import dev.quorate.ensemble.settings.ClientAuth;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executors;
@@ -34,11 +35,34 @@ public final class MemberTls implements AutoCloseable {
                 : new TlsContext("quorum", settings.quorum(), settings.peerPort() != PortMode.PLAIN);
     }
 
-    /** Starts to reload the files. Without TLS, no thread is created. */
-    public void start() {
-        for (var context : contexts()) {
-            var unused = reloader.scheduleWithFixedDelay(context::reload, 0, RELOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    /**
+     * Starts to reload the files. Without TLS, no thread is created.
+     *
+     * @param onRevoked runs after the clients' revocation lists have changed
+     */
+    public void start(Runnable onRevoked) {
+        if (!contexts().isEmpty()) {
+            var unused = reloader.scheduleWithFixedDelay(
+                    () -> reload(onRevoked), 0, RELOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    void reload(Runnable onRevoked) {
+        if (client != null) {
+            var before = client.material().parts().revocations();
+            client.reload();
+            if (!client.material().parts().revocations().equals(before)) {
+                onRevoked.run();
+            }
+        }
+        if (quorum != null) {
+            quorum.reload();
+        }
+    }
+
+    /** Whether {@code quorate.ssl.crlFile} has the certificate. Does not block. */
+    public boolean isClientRevoked(X509Certificate certificate) {
+        return client != null && client.material().isRevoked(certificate);
     }
 
     public List<TlsContext> contexts() {

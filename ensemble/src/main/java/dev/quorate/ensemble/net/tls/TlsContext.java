@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates the TLS engines for either the client or the quorum certificate, reloads its files, checks the other side's
  * certificate for expiry and revocation, and owns the handshake threads. An open connection keeps the keys of its own
- * handshake, so a reload does not affect it. Thread-safe.
+ * handshake, so a new key pair or CA does not affect it. Thread-safe.
  */
 public final class TlsContext {
     private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);

@@ -3,6 +3,8 @@ package dev.quorate.ensemble.member.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.ClientSecurity;
+import dev.quorate.ensemble.member.port.FileLogin;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -108,8 +110,9 @@ class AccessTableTest extends ClientRig {
     ClientSecurity security() {
         return new ClientSecurity(
                 tenants -> (token, onResult) ->
-                        onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null)),
-                () -> "secret",
+                        onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null, null)),
+                () -> new Password("secret", new FileLogin("never")),
+                certificate -> false,
                 null);
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.ClientSecurity;
+import dev.quorate.ensemble.member.port.FileLogin;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -24,13 +25,14 @@ import org.junit.jupiter.api.Test;
 /** Tests required authentication at feature level 1. The test decides when each SASL evaluation ends, and how. */
 class AuthGateTest extends ClientRig {
     private static final Request SASL = new Request.Sasl(Bytes.utf8(""));
-    private static final SaslAuthenticator.Result ALICE = new SaslAuthenticator.Authenticated("alice", false, null);
+    private static final SaslAuthenticator.Result ALICE =
+            new SaslAuthenticator.Authenticated("alice", false, null, null);
 
     private final ArrayDeque<Consumer<SaslAuthenticator.Result>> evaluations = new ArrayDeque<>();
 
     @Override
     ClientSecurity security() {
-        return new ClientSecurity(tenants -> (token, onResult) -> evaluations.add(onResult), () -> "", null);
+        return ClientSecurity.ofSasl(tenants -> (token, onResult) -> evaluations.add(onResult));
     }
 
     @Override
@@ -63,6 +65,20 @@ class AuthGateTest extends ClientRig {
         assertThat(client.replies())
                 .extracting(RecordedConnection.Reply::response)
                 .containsExactly(new Response.Sasl(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, null));
+        assertThat(client.closed).isTrue();
+        assertThat(forwarder.size()).isZero();
+    }
+
+    @Test
+    void loginThatIsRevokedDuringItsEvaluationRunsNoRequest() {
+        var login = new FileLogin("the file is deleted");
+        var client = connect();
+        send(client, SASL, create("/a"));
+        login.revoke();
+        clients.closeRevoked();
+
+        evaluations.remove().accept(new SaslAuthenticator.Authenticated("alice", false, null, login));
+
         assertThat(client.closed).isTrue();
         assertThat(forwarder.size()).isZero();
     }

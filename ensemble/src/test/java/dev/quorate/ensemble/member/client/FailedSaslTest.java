@@ -21,10 +21,8 @@ import org.junit.jupiter.api.Test;
 class FailedSaslTest extends ClientRig {
     @Override
     ClientSecurity security() {
-        return new ClientSecurity(
-                tenants -> (token, onResult) -> onResult.accept(new SaslAuthenticator.Failed("wrong password")),
-                () -> "",
-                null);
+        return ClientSecurity.ofSasl(
+                tenants -> (token, onResult) -> onResult.accept(new SaslAuthenticator.Failed("wrong password")));
     }
 
     @Override

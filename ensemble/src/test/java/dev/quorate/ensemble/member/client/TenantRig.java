@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.admin.TenantSpec;
 import dev.quorate.ensemble.member.port.ClientSecurity;
+import dev.quorate.ensemble.member.port.FileLogin;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -43,8 +45,9 @@ class TenantRig extends ClientRig {
     ClientSecurity security() {
         return new ClientSecurity(
                 tenants -> (token, onResult) ->
-                        onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null)),
-                () -> "secret",
+                        onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null, null)),
+                () -> new Password("secret", new FileLogin("never")),
+                certificate -> false,
                 null);
     }
 

@@ -7,11 +7,14 @@ import dev.quorate.admin.MemberStatus.UnusableFile;
 import dev.quorate.admin.tls.KeyStores;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.member.client.ConnectedClients;
+import dev.quorate.ensemble.member.client.RecordedConnection;
+import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.settings.ClientAuth;
 import dev.quorate.testkit.Credential;
-import dev.quorate.testkit.TestCa;
 import dev.quorate.testkit.SeededTest;
 import dev.quorate.testkit.Seeds;
+import dev.quorate.testkit.TestCa;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -28,10 +31,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -43,12 +46,10 @@ import javax.security.auth.kerberos.KeyTab;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replaces, empties, deletes and damages a member's secret and TLS files in a drawn order. After each step, exactly the
- * credentials of a model must work, and the member must name each unusable file.
+ * credentials of a model must work, exactly its connections must be open, and the member must name each unusable file.
  */
 @Tag("integration")
 class ReloadPropertyTest {
@@ -76,7 +77,11 @@ class ReloadPropertyTest {
         FAILING
     }
 
+    /** @param isRevoked by the model, after the current step */
+    private record Connected(String login, RecordedConnection connection, BooleanSupplier isRevoked) {}
+
     private final Path folder;
+    private final List<Connected> connected = new ArrayList<>();
     private final List<ModelFile<?>> files = new ArrayList<>();
     private Random random = new Random(0);
 
@@ -116,12 +121,30 @@ class ReloadPropertyTest {
         var passwords =
                 Objects.requireNonNull(Objects.requireNonNull(config.sasl()).passwords());
         var history = new ArrayList<String>();
-        try (var tls = new MemberTls(config.tls())) {
+        var otherPassword = Files.writeString(folder.resolve("users/other"), "never changes");
+        try (var tls = new MemberTls(config.tls());
+                var clients = new ConnectedClients(
+                        Objects.requireNonNull(config.sasl()), secrets::superPassword, tls::isClientRevoked)) {
+            Runnable reload = () -> {
+                if (secrets.reload()) {
+                    clients.closeRevoked();
+                }
+                secrets.loginFiles().check(clients::closeRevoked);
+                tls.reload(clients::closeRevoked);
+            };
+            connected.add(
+                    new Connected("other", clients.withSasl("other", Files.readString(otherPassword)), () -> false));
+            connected.add(new Connected("a false superuser", clients.withDigest("super", "guess"), () -> false));
             for (int step = 0; step < STEPS; step++) {
-                history.add(change(List.of(client, quorum)));
+                logIn(clients, superPassword, user, client);
+                int sessions = clients.openSessions();
+                if (random.nextInt(6) == 0) {
+                    history.add(hide(List.of(superPassword.file, user.file), reload));
+                } else {
+                    history.add(change(List.of(client, quorum)));
+                }
                 for (int i = 0; i < RELOADS_PER_STEP; i++) {
-                    secrets.reload();
-                    tls.contexts().forEach(TlsContext::reload);
+                    reload.run();
                 }
                 String when = "after " + history;
 
@@ -129,15 +152,23 @@ class ReloadPropertyTest {
                         .as(when)
                         .containsExactlyElementsOf(inForce(key, alternateKey));
                 assertThat(secrets.adminTokens()).as(when).isEqualTo(inForce(token, alternateToken));
-                assertThat(secrets.superPassword()).as(when).isEqualTo(String.join("", inForce(superPassword)));
-                assertThat(Stream.ofNullable(passwords.find("super")))
+                assertThat(Stream.ofNullable(secrets.superPassword()).map(Password::text))
                         .as(when)
                         .containsExactlyElementsOf(inForce(superPassword));
+                assertThat(passwords.find("super")).as(when).isEqualTo(secrets.superPassword());
                 // A user's file is read at each login, so it has no previous password.
                 assertThat(orNull(() -> passwords.find("app"))).as(when).isEqualTo(user.file.usable());
                 keytab.check(when);
                 client.check(tls.contexts().getFirst(), when);
                 quorum.check(tls.contexts().getLast(), when);
+
+                for (var each : connected) {
+                    assertThat(each.connection.closed)
+                            .as("%s is closed, %s", each.login, when)
+                            .isEqualTo(each.isRevoked.getAsBoolean());
+                }
+                connected.removeIf(each -> each.connection.closed);
+                assertThat(clients.openSessions()).as("sessions " + when).isEqualTo(sessions);
 
                 var unusable = Stream.<ModelFile<?>>of(
                                 key.file,
@@ -160,6 +191,44 @@ class ReloadPropertyTest {
                 assertThat(predicted).as("the start fails, " + when).isEqualTo(!starts(zooCfg));
             }
         }
+    }
+
+    /** Connects a client with each kind of credential that works now. */
+    private void logIn(ConnectedClients clients, Secret superuser, Secret user, Tls tls) throws Exception {
+        String superPassword = superuser.inForce;
+        String password = user.file.usable();
+        Credential caller = pick(CALLERS);
+        if (superPassword != null) {
+            connected.add(new Connected(
+                    "super",
+                    random.nextBoolean()
+                            ? clients.withDigest("super", superPassword)
+                            : clients.withSasl("super", superPassword),
+                    () -> !superPassword.equals(superuser.inForce)));
+        }
+        if (password != null) {
+            connected.add(new Connected(
+                    "app",
+                    clients.withSasl("app", password),
+                    () -> user.file.state == State.DELETED || user.file.state == State.EMPTY));
+        }
+        if (tls.admits(caller)) {
+            connected.add(new Connected(
+                    "a caller", clients.withCertificate(caller.certificate()), () -> tls.revoked.contains(caller)));
+        }
+    }
+
+    /** Takes away a usable file for less than 5 s, or the users' folder for longer. */
+    private String hide(List<ModelFile<?>> candidates, Runnable reload) throws IOException {
+        var file = pick(candidates);
+        boolean isBrief = file.state == State.USABLE && random.nextBoolean();
+        Path path = isBrief ? file.path : folder.resolve("users");
+        Path hidden = Files.move(path, folder.resolve("hidden"));
+        for (int i = isBrief ? RELOADS_PER_STEP - 1 : 2 * RELOADS_PER_STEP; i > 0; i--) {
+            reload.run();
+        }
+        Files.move(hidden, path);
+        return "hide " + folder.relativize(path);
     }
 
     /** Sometimes repairs all files, so that a start is not always prevented, or renews a certificate and its CA. */
@@ -218,12 +287,13 @@ class ReloadPropertyTest {
 
     private interface Lookup {
         @Nullable
-        String find() throws IOException;
+        Password find() throws IOException;
     }
 
     private static @Nullable String orNull(Lookup lookup) {
         try {
-            return lookup.find();
+            Password found = lookup.find();
+            return found == null ? null : found.text();
         } catch (IOException failsTheLogin) {
             return null;
         }
@@ -381,6 +451,10 @@ class ReloadPropertyTest {
                     .formatted(prefix, certificate.path, key.path, authorities.path, revocations.path);
         }
 
+        boolean admits(Credential caller) {
+            return trusted.contains(caller.issuer()) && !revoked.contains(caller);
+        }
+
         void check(TlsContext context, String when) throws Exception {
             Credential pair = certificate.usable();
             boolean renews = pair != null && pair.equals(key.usable()) && !pair.equals(EXPIRED);
@@ -394,10 +468,9 @@ class ReloadPropertyTest {
             trusted = next;
 
             for (var caller : CALLERS) {
-                boolean admitted = trusted.contains(caller.issuer()) && !revoked.contains(caller);
                 assertThat(connect(context, caller))
                         .as("%s, caller of %s, %s", context.name(), CAS.indexOf(caller.issuer()), when)
-                        .isEqualTo(admitted ? presented.certificate() : null);
+                        .isEqualTo(admits(caller) ? presented.certificate() : null);
             }
             var unusable = Stream.<ModelFile<?>>of(authorities, revocations)
                     .filter(ModelFile::isUnusable)

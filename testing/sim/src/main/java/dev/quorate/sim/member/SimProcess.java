@@ -245,7 +245,7 @@ public final class SimProcess implements NetworkHost {
                 .servers(owner.serverLines())
                 .clusterId(settings.clusterId())
                 .unlistedServers(owner.unlistedServers())
-                .security(new ClientSecurity(tenants -> SimProcess::acceptSaslUser, () -> "", null))
+                .security(ClientSecurity.ofSasl(tenants -> SimProcess::acceptSaslUser))
                 .maxUnappliedBytes(1 << 30)
                 .turns(flowOptions().turns())
                 .levels(SimBuilds.levels(owner.build()))
@@ -255,7 +255,7 @@ public final class SimProcess implements NetworkHost {
 
     /** The simulated SASL mechanism has one token, which is the user's name. */
     private static void acceptSaslUser(Bytes token, Consumer<SaslAuthenticator.Result> onResult) {
-        onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null));
+        onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null, null));
     }
 
     private PeerSettings peerSettings(long incarnation) {
