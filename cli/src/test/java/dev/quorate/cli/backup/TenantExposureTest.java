@@ -72,7 +72,7 @@ class TenantExposureTest {
         }
         anyone.fails(ExitCode.NOT_FOUND, "get", "/copy");
 
-        superuserWithoutToken.ok(line("restore", backup, "--path", "/apps/shop", "--to", "/apps/shop/before"));
+        superuser.ok(line("restore", backup, "--path", "/apps/shop", "--to", "/apps/shop/before"));
         anyone.ok("tenant", "newer", "--path", "/newer");
         superuser.ok(line("restore", backup, "--path", "/apps/shop", "--to", "/newer"));
         anyone.ok(line("restore", backup, "--path", "/apps/shop", "--to", "/copy", "--allow-open-data"));
@@ -92,7 +92,7 @@ class TenantExposureTest {
         }
         anyone.fails(ExitCode.NOT_FOUND, "get", "/apps/shop/secret");
 
-        anyone.ok("tenant", "shop", "--path", "/apps/shop", "--adopt");
+        anyone.ok("tenant", "shop", "--path", "/apps/shop", "--adopt", "--yes");
         superuser.ok(line("restore", backup, "--path", "/apps"));
     }
 

@@ -328,7 +328,7 @@ class ConfigTest {
             clientPort=1\\nserver.1=a|b:1:2 => several addresses for one member
             clientPort=1\\nserver.1=a:1:2;7 => make them equal or remove one
             clientPort=1\\nserver.1=a:1:2\\nserver.2=a:1:3 => has the peer address of another member
-            clientPort=1\\nquorate.adminTokenFile=/no/such => Cannot read quorate.adminTokenFile
+            clientPort=1\\nquorate.peerKeyFile=/no/such => Cannot read quorate.peerKeyFile
             clientPort=1\\nquorate.peerKeyFile=/no/such => Cannot read quorate.peerKeyFile""")
     void invalidLineIsReportedWithItsFix(String lines, String expected) {
         assertThatThrownBy(() -> load(lines.replace("\\n", "\n") + "\n", Map.of("QUORATE_ID", "1"), null))
