@@ -166,6 +166,18 @@ class TestScriptsTest {
     }
 
     @Test
+    void phasesTestEveryModuleOnce() throws Exception {
+        String inCheckout = "cd \"$CHECKOUT\" && env -u CI_MODULES bash -c '. .ci/lib/all; %s'";
+
+        String tested = shell.run(inCheckout.formatted("for each in ${TEST_PHASES[@]}; do modules_of $each; done"));
+
+        assertThat(tested.split("[,\n]"))
+                .contains("ensemble", "e2e", "operator/planner", "testing/bench")
+                .containsExactlyInAnyOrder(
+                        shell.run(inCheckout.formatted("all_modules")).split("\n"));
+    }
+
+    @Test
     void changedSourceIsBuiltAgainButAChangedPageIsNot() throws Exception {
         shell.run("""
                 touch A.java a.md && git add --force A.java a.md && .ci/run --full one

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -20,18 +21,18 @@ public final class Seeds {
         void run(long seed) throws Exception;
     }
 
-    private final String test;
     private final long firstFixed;
     private final int fixedCount;
     private final long firstNew;
     private final Duration timeForNew;
+    private final Consumer<String> onNewRange;
 
     private long taken;
     private long endNs;
     private boolean hasEnded;
 
-    Seeds(String test, long firstFixed, int fixedCount, long firstNew, Duration timeForNew) {
-        this.test = test;
+    Seeds(long firstFixed, int fixedCount, long firstNew, Duration timeForNew, Consumer<String> onNewRange) {
+        this.onNewRange = onNewRange;
         this.firstFixed = firstFixed;
         this.fixedCount = fixedCount;
         this.firstNew = firstNew;
@@ -101,8 +102,7 @@ public final class Seeds {
 
     private synchronized void end() {
         if (!hasEnded && taken > fixedCount) {
-            // .ci/lib/maven shows this line.
-            System.out.println("New seeds: " + firstNew + ".." + (firstNew + taken - fixedCount - 1) + " in " + test);
+            onNewRange.accept(firstNew + ".." + (firstNew + taken - fixedCount - 1));
         }
         hasEnded = true;
     }
@@ -119,10 +119,12 @@ public final class Seeds {
             var method = context.getRequiredTestMethod();
             String test = method.getDeclaringClass().getSimpleName() + "#" + method.getName();
             SeededTest seeded = method.getAnnotation(SeededTest.class);
+            // .ci/lib/maven shows this line.
+            Consumer<String> print = range -> System.out.println("New seeds: " + range + " in " + test);
             Long only = Long.getLong("quorate.seed");
             return only == null
-                    ? new Seeds(test, seeded.from(), seeded.fixed(), firstNew(), timeForNew())
-                    : new Seeds(test, only, 1, 0, Duration.ZERO);
+                    ? new Seeds(seeded.from(), seeded.fixed(), firstNew(), timeForNew(), print)
+                    : new Seeds(only, 1, 0, Duration.ZERO, print);
         }
     }
 }

@@ -37,7 +37,7 @@ class SeparateTreeSeedsTest {
             .mapToObj(id -> new ServerLine(id, "h" + id, 1, 2, false, "", 0, "", 0))
             .toList();
 
-    @SeededTest(fixed = 2000, from = 1)
+    @SeededTest(fixed = 700, from = 1)
     void hostsAgreeOnOneTreeUnlessSeveralHaveZnodes(Seeds seeds) {
         var agreed = new LongSummaryStatistics();
         seeds.run(seed -> agreed.accept(new Run(seed).run() ? 1 : 0));

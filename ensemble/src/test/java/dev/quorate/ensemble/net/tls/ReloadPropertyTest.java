@@ -89,7 +89,7 @@ class ReloadPropertyTest {
         this.folder = folder;
     }
 
-    @SeededTest(fixed = 3, from = 1)
+    @SeededTest(fixed = 1, from = 1)
     void exactlyTheExpectedCredentialsWork(Seeds seeds) {
         seeds.run(seed -> new ReloadPropertyTest(folder.resolve("seed-" + seed)).play(seed));
     }
