@@ -151,18 +151,19 @@ class TestScriptsTest {
     @CsvSource({
         "outer/inner/src/A.java, -pl outer/inner -amd",
         "outer/src/A.java docs/a.md other/a, '-pl other,outer -amd'",
-        "other/a bin/lib/a, -T1 exec:exec",
+        "other/a bin/lib/a, -T1 validate",
         "docs/a.md, no call"
     })
     void changeSelectsTheModulesThatHoldItsFiles(String files, String selection) throws Exception {
-        replace("bin/maven", "echo \"$*\" >target/calls");
+        replace("bin/maven", "echo \"$*\" >target/calls; echo '[INFO] Building inner 1.0 [1/1]'");
 
-        shell.run("""
+        String selected = shell.run("""
                 printf '    <module>%%s</module>\\n' outer outer/inner other >pom.xml && echo 'no call' >target/calls
                 for file in %s; do mkdir -p $(dirname $file) && touch $file && git add --force $file; done
                 bash -c '. .ci/lib/all; changed_modules HEAD'""".formatted(files));
 
         assertThat(shell.run("cat target/calls")).contains(selection);
+        assertThat(selected).isEqualTo(selection.equals("no call") ? "" : "outer/inner");
     }
 
     @Test
