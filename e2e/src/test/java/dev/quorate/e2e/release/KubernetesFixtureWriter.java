@@ -264,7 +264,8 @@ final class KubernetesFixtureWriter {
         DataAndBackupsTest.runOf(
                 release,
                 job.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs().stream()
-                        .filter(argument -> !argument.startsWith("--result-file"))
+                        // The Job has this choice as a variable.
+                        .map(argument -> argument.replaceFirst("^--result-file.*", "--tenant-credentials=drop-issued"))
                         .map(argument -> argument.replace("/backups", work.toString())
                                 .replace("=/data", "=" + work.resolve("claims/" + volume)))
                         .toArray());
@@ -292,11 +293,16 @@ final class KubernetesFixtureWriter {
         return eventually()
                 .until(
                         client.batch().v1().jobs().withName("restored-restore")::get,
-                        job -> job != null && job.toString().contains(file));
+                        job -> job != null
+                                && job.toString().contains(file)
+                                && !Boolean.TRUE.equals(job.getSpec().getSuspend()));
     }
 
     private void finish(Job job, String condition) {
-        client.resource(job)
+        client.batch()
+                .v1()
+                .jobs()
+                .withName(job.getMetadata().getName())
                 .editStatus(running -> new JobBuilder(running)
                         .withNewStatus()
                         .addNewCondition()
