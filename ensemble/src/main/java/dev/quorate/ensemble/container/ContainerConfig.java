@@ -311,9 +311,10 @@ public final class ContainerConfig {
 
     private Volumes.Choice folders(ConfigFile file, Translation variables, Volumes volumes) {
         var known = candidates(variables, volumes);
-        var choice = volumes.choose(
-                file.has(Settings.DATA_DIR) ? List.of(configuredFolders(file)) : known,
-                file.has(Settings.DATA_LOG_DIR) ? file.parse(Settings.DATA_LOG_DIR) : null);
+        var eligible = file.has(Settings.DATA_DIR) ? List.of(configuredFolders(file)) : known;
+        var choice =
+                volumes.choose(eligible, file.has(Settings.DATA_LOG_DIR) ? file.parse(Settings.DATA_LOG_DIR) : null);
+        volumes.checkVolumesOnVersion2(choice.chosen(), eligible);
         volumes.warnOfUnusedVolumes(
                 choice.chosen(),
                 image.has(Trait.DECLARES_VOLUMES) ? known : ReplacedImage.foldersOf(image.notSearched(), root));

@@ -71,6 +71,34 @@ public final class Volumes {
         }
     }
 
+    /**
+     * ZooKeeper keeps all its data in {@code version-2}, so a volume there is enough for it. A member writes beside that
+     * folder. This must precede an import, after which the container has a member's data.
+     *
+     * @param candidates the folders that a volume would select
+     */
+    void checkVolumesOnVersion2(DataFolders chosen, List<DataFolders> candidates) {
+        if (isKept(chosen.data())) {
+            return;
+        }
+        for (var volume : mounts.mountPoints()) {
+            if (!volume.endsWith("version-2") || !isKept(volume)) {
+                continue;
+            }
+            if (!chosen.ofMember().hasMemberData()) {
+                var meant = candidates.stream()
+                        .filter(folders -> folders.both().contains(volume.getParent()))
+                        .findFirst()
+                        .orElse(chosen);
+                throw new UnusableDataDirException(volume + " is on a volume, but a member keeps no data in version-2,"
+                        + " so its data would be lost with this container. Mount a volume on " + meant.data()
+                        + ". Keep the mounts on version-2 if they hold ZooKeeper's data.");
+            }
+            warnings.accept("THE VOLUME AT " + volume + " IS NOT USED: the data goes to " + chosen.data()
+                    + ". Stop this container, copy that folder to a volume, and mount the volume there");
+        }
+    }
+
     /** Returns whether the user has given the directory a volume. */
     boolean isKept(Path directory) {
         return image.has(Trait.DECLARES_VOLUMES) ? mounts.isDurable(directory) : mounts.isOnVolume(directory);

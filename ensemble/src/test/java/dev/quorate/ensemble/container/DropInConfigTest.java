@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.container;
 
+import dev.quorate.ensemble.storage.UnusableDataDirException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -100,6 +101,66 @@ class DropInConfigTest {
         assertThat(operatorsImage().warnings()).anyMatch(text -> text.startsWith(warning));
         write("conf/zoo.cfg", "clientPort=2181\ndataDir=" + root.resolve("elsewhere"));
         assertThat(dropIn().warnings()).anyMatch(text -> text.startsWith(warning));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "var/lib/zookeeper/data/version-2, var/lib/zookeeper/data",
+        "var/lib/zookeeper/log/version-2, var/lib/zookeeper/data",
+        "data/version-2, data",
+        "datalog/version-2, data",
+        "bitnami/zookeeper/data/version-2, bitnami/zookeeper/data"
+    })
+    void volumeOnVersion2PreventsTheFirstStartUntilTheNamedFolderIsMounted(String path, String data) throws Exception {
+        var volume = mount(path);
+        for (var image : List.of(OwnImage.DROP_IN, OwnImage.ENSEMBLE)) {
+            assertThatThrownBy(() -> container(image).load(new Mounts(mountInfo)))
+                    .isInstanceOf(UnusableDataDirException.class)
+                    .hasMessageContainingAll(volume.toString(), "Mount a volume on " + root.resolve(data) + ".");
+        }
+        mount(data);
+        assertFolders(dropIn(), data, data);
+        assertThat(dropIn().warnings()).isEmpty();
+        assertFolders(operatorsImage(), data, data);
+    }
+
+    /** An import would write the member's data, with which the member would then start. */
+    @Test
+    void volumeOnVersion2IsRefusedInsteadOfBeingImported() throws Exception {
+        mountAnonymous("data");
+        mount("data/version-2");
+        write("data/version-2/log.1", "");
+        assertThatThrownBy(() -> dropIn("QUORATE_IMPORT_ZOOKEEPER=true"))
+                .hasMessageContaining("Mount a volume on " + root.resolve("data") + ".");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"store/version-2", "data/version-2"})
+    void refusalOfAVolumeOnVersion2NamesTheConfiguredFolder(String path) throws Exception {
+        mount(path);
+        write("conf/zoo.cfg", "clientPort=2181\ndataDir=" + root.resolve("store"));
+        assertThatThrownBy(this::dropIn).hasMessageContaining("Mount a volume on " + root.resolve("store") + ".");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "data/quorate"})
+    void containerWithMemberDataStartsBesideAVolumeOnVersion2(String data) throws Exception {
+        mountAnonymous("data");
+        var volume = mount("data/version-2");
+        write(data + "/epoch.0", "");
+        var config = dropIn();
+        assertFolders(config, data, data);
+        assertThat(config.safetyWarnings())
+                .anyMatch(text -> text.startsWith(
+                        "THE VOLUME AT " + volume + " IS NOT USED: the data goes to " + root.resolve("data")));
+    }
+
+    @Test
+    void mountedMyidAndAnonymousVolumeOnVersion2PreventNoStart() throws Exception {
+        mountAnonymous("data");
+        mountAnonymous("data/version-2");
+        mountInfo += "3 1 8:1 /home/user/myid " + write("data/myid", "1") + " rw - ext4 sda rw\n";
+        assertThat(dropIn().warnings()).singleElement().asString().contains("the data is lost");
     }
 
     @ParameterizedTest
