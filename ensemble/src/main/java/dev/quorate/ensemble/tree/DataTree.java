@@ -193,6 +193,11 @@ public final class DataTree {
         return Submission.of(state, caller, command);
     }
 
+    /** Returns the result of a request whose submission {@link Submission#needsAnswer}, and was the last one applied. */
+    public Outcome answer(Caller caller, Command requested, Outcome outcome) {
+        return new SystemWrites(state, caller).answer(requested, outcome);
+    }
+
     /** Returns the last applied zxid, which replies report as the server's zxid. */
     public long lastZxid() {
         return state.lastZxid;

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -20,14 +22,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the requests that succeed only in the form in which their origin submits them. */
 class SubmissionTest {
     private static final List<Acl> ONLY_ME = List.of(new Acl(Acl.ALL, new AuthIdentity("auth", "")));
+    private static final Command SAME_ACL = new Command.SetAcl("/zookeeper", Acl.READ_ONLY, -1);
+    private static final Command.Op SAME_DATA = new Command.SetData("/zookeeper", Bytes.EMPTY, -1);
 
     private final TestTree tree = new TestTree();
     private final Caller app = tree.digest("app");
     private final Caller root = TestTree.with(tree.caller, AuthIdentity.SUPER);
 
     private Outcome submit(Caller by, Command command) {
-        var submission = tree.tree.submission(by, command);
-        return tree.apply(submission.caller(), submission.command());
+        return apply(by, command, tree.tree.submission(by, command));
+    }
+
+    private Outcome apply(Caller by, Command requested, Submission submission) {
+        var outcome = tree.apply(submission.caller(), submission.command());
+        return submission.needsAnswer() ? tree.tree.answer(by, requested, outcome) : outcome;
     }
 
     private static Command closing(String path) {
@@ -56,6 +64,83 @@ class SubmissionTest {
 
         assertFailed(tree.apply(fromStaleMember.caller(), fromStaleMember.command()), ErrorCode.BAD_VERSION);
         assertFailed(submit(eve, closing("/zookeeper")), ErrorCode.NO_AUTH);
+    }
+
+    private static Command.Op creating(String path) {
+        return new Command.Create(path, Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT);
+    }
+
+    @Test
+    void onlyAnAdministratorOfTheRootWritesBack() {
+        submit(app, closing("/"));
+        submit(app, SAME_ACL);
+        for (var command : List.of(SAME_ACL, SAME_DATA, creating("/zookeeper/quota"))) {
+            assertFailed(submit(tree.digest("eve"), command), ErrorCode.NO_AUTH);
+        }
+        assertThat(submit(tree.digest("eve"), new Command.Multi(List.of(SAME_DATA))))
+                .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.NO_AUTH)));
+
+        assertThat(submit(app, SAME_ACL)).isInstanceOf(Outcome.StatResult.class);
+        assertThat(submit(app, SAME_DATA)).isInstanceOf(Outcome.StatResult.class);
+        assertFailed(submit(app, creating("/zookeeper/quota")), ErrorCode.NODE_EXISTS);
+    }
+
+    @Test
+    void writeBackGivesNoRightToChangeAnything() {
+        submit(app, SAME_ACL);
+        for (var command : List.of(
+                new Command.SetAcl("/zookeeper", Acl.OPEN, -1),
+                new Command.SetData("/zookeeper", Bytes.utf8("new"), -1),
+                new Command.SetData("/zookeeper/config", Bytes.EMPTY, -1),
+                new Command.SetAcl("/zookeeper/config", Acl.READ_ONLY, -1),
+                new Command.Create("/zookeeper/quota", null, Acl.OPEN, CreateMode.PERSISTENT_SEQUENTIAL),
+                creating("/zookeeper/new"))) {
+            assertFailed(submit(app, command), ErrorCode.NO_AUTH);
+        }
+        assertThat(submit(app, new Command.Multi(List.of(SAME_DATA, creating("/zookeeper/new")))))
+                .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.OK, ErrorCode.NO_AUTH)));
+    }
+
+    @Test
+    void backupOfZooKeeperOpensTheSystemZnodeAsItWasThere() {
+        submit(app, closing("/"));
+        for (var command : List.of(SAME_DATA, new Command.SetAcl("/zookeeper", Acl.OPEN, -1), SAME_DATA)) {
+            assertThat(submit(app, command)).isInstanceOf(Outcome.StatResult.class);
+        }
+        assertThat(submit(app, creating("/zookeeper/new"))).isInstanceOf(Outcome.Created.class);
+    }
+
+    @Test
+    void systemZnodeWithAnotherAclTakesNoWriteBack() {
+        var owners = List.of(new Acl(Acl.ALL, new AuthIdentity("digest", "owner:hash")));
+        submit(app, new Command.SetAcl("/zookeeper", owners, -1));
+        for (var command : List.of(SAME_ACL, SAME_DATA, creating("/zookeeper/quota"))) {
+            assertFailed(submit(app, command), ErrorCode.NO_AUTH);
+        }
+    }
+
+    @Test
+    void writeBackFromAStaleMemberRevertsNoChange() {
+        submit(app, SAME_ACL);
+        var multi = new Command.Multi(List.of(SAME_DATA));
+        var data = tree.tree.submission(app, SAME_DATA);
+        var inMulti = tree.tree.submission(app, multi);
+        var acl = tree.tree.submission(app, SAME_ACL);
+
+        submit(root, new Command.SetData("/zookeeper", Bytes.utf8("new"), -1));
+        assertFailed(apply(app, SAME_DATA, data), ErrorCode.BAD_VERSION);
+        assertThat(apply(app, multi, inMulti)).isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.BAD_VERSION)));
+        submit(root, new Command.SetAcl("/zookeeper", Acl.OPEN, -1));
+        assertFailed(apply(app, SAME_ACL, acl), ErrorCode.BAD_VERSION);
+    }
+
+    @Test
+    void writeBackThatAnotherOvertakesSucceeds() {
+        for (var command : List.of(SAME_ACL, SAME_DATA)) {
+            var overtaken = tree.tree.submission(app, command);
+            var first = submit(app, command);
+            assertThat(apply(app, command, overtaken)).isEqualTo(first).isInstanceOf(Outcome.StatResult.class);
+        }
     }
 
     private static String line(int id, String client) {

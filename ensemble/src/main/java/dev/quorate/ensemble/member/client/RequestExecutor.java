@@ -230,7 +230,10 @@ final class RequestExecutor {
                     submission.caller(),
                     submission.command(),
                     hasFlags ? settings.txnFlags() : TxnFlags.NONE,
-                    callback);
+                    submission.needsAnswer()
+                            ? (zxid, outcome) ->
+                                    callback.onApplied(zxid, replica.tree().answer(caller, command, outcome))
+                            : callback);
         }
 
         @Override
