@@ -293,7 +293,12 @@ class AdminToolsTest {
             }
             assertThat(command(admin, "mntr").path("command").asText()).isEqualTo("monitor");
             assertThat(command(admin, "nope").path("error").asText()).isEqualTo("Unknown command: nope");
-            assertThat(get(admin, "/commands/snapshot")).startsWith("HTTP/1.1 403");
+            assertThat(get(admin, "/commands/snapshot"))
+                    .startsWith("HTTP/1.1 403")
+                    .contains("quorate backup");
+            assertThat(get(admin, "/commands/restore"))
+                    .startsWith("HTTP/1.1 403")
+                    .contains("quorate restore");
             assertThat(get(admin, "/commands/sysp")).doesNotContain("sun.java.command");
             assertThat(word(ensemble.socketAddress(1), "stat")).containsPattern("Clients:\n" + CLIENT);
         }

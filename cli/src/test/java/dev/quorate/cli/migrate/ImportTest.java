@@ -126,6 +126,23 @@ class ImportTest {
     }
 
     @Test
+    void eachRefusalOfAStreamedSnapshotLeadsToItsName() throws IOException {
+        var server = server("zk").create("/a").snapshot(0x100000002L).stop();
+        Path backups = Files.createDirectory(folder.resolve("backups"));
+        Path file = Files.copy(server.file("snapshot.100000002"), backups.resolve("nightly.out"));
+        for (Path from : List.of(file, backups)) {
+            assertThat(new Cli().fails(ExitCode.NOT_FOUND, line("import", "--check", "--from", from)))
+                    .contains("/commands/snapshot", "snapshot.ZXID", "snapshot.0", "--allow-no-log");
+        }
+
+        var check = line("import", "--check", "--from", backups, "--allow-no-log", "-o", "json");
+        file = Files.move(file, backups.resolve("snapshot.0"));
+        assertThat(new Cli().fails(ExitCode.DAMAGED, check)).contains("rename it to snapshot.100000002.");
+        Files.move(file, backups.resolve("snapshot.100000002"));
+        assertThat(new Cli().ok(check).json().get("znodes").asInt()).isEqualTo(SYSTEM_ZNODES + 1);
+    }
+
+    @Test
     void tornLastRecordIsIgnored() throws IOException {
         var server = server("zk").create("/a", "/b").stop();
         assertThat(znodes(server)).isEqualTo(2);

@@ -35,11 +35,11 @@ public final class CommandPages {
             "observer_connection_stat_reset",
             "orst",
             "set_trace_mask",
-            "stmk",
-            "snapshot",
-            "snap",
-            "restore",
-            "rest");
+            "stmk");
+
+    /** The subcommand of the tool that replaces each command. */
+    private static final Map<String, String> REPLACED =
+            Map.of("snapshot", "backup", "snap", "backup", "restore", "restore", "rest", "restore");
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandPages.class);
 
@@ -123,6 +123,8 @@ public final class CommandPages {
             reply.send(200, "text/html; charset=utf-8", index());
         } else if (NOT_READ_ONLY.contains(name)) {
             forbid(name, "This server offers only the read-only commands", reply);
+        } else if (REPLACED.containsKey(name)) {
+            forbid(name, "This server does not offer this command: use quorate " + REPLACED.get(name), reply);
         } else if (page == null) {
             refuse(200, name, "Unknown command: " + name, reply);
         } else if (page.traits().contains(Trait.DETAILS) && !member.settings().get(Settings.ADMIN_DETAILS)) {

@@ -171,6 +171,17 @@ final class Replay {
         }
     }
 
+    /** The name has the zxid at which the snapshot began, which only the user can know. */
+    private String streamedSnapshotAdvice() {
+        if (!files.logs().isEmpty() || files.snapshots().size() > 1) {
+            return "";
+        }
+        String name = String.valueOf(files.snapshots().getFirst().path().getFileName());
+        return ". If the file is from ZooKeeper's /commands/snapshot, rename it to "
+                + name.replaceFirst("\\.\\p{XDigit}+", "." + Long.toHexString(expected.lastKey()))
+                + ". It may lack some of the writes that ZooKeeper applied while it took the snapshot";
+    }
+
     private void checkComplete() {
         if (!hasSnapshot && lastZxid == 0) {
             throw ServerFiles.damaged(files.dataDir() + " has no complete snapshot, and there is no transaction");
@@ -179,7 +190,7 @@ final class Replay {
             throw ServerFiles.damaged(
                     "A log is missing or incomplete: " + expected.lastEntry().getValue()
                             + " refers to transaction " + Zxid.text(expected.lastKey()) + ", which is in no log in "
-                            + files.dataLogDir());
+                            + files.dataLogDir() + streamedSnapshotAdvice());
         }
         if (wrongDigestZxid != 0) {
             String finding = "The tree of " + files.dataDir() + " does not match ZooKeeper's digest from transaction "

@@ -28,16 +28,24 @@ public record ServerFiles(Path dataDir, Path dataLogDir, List<DataFile> snapshot
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.([0-7]?[0-9a-f]{1,15})(\\.gz|\\.snappy)?");
     private static final Pattern LOG = Pattern.compile("log\\.([0-7]?[0-9a-f]{1,15})");
 
+    private static final String STREAMED_SNAPSHOT = "To import a file from ZooKeeper's /commands/snapshot, put it into"
+            + " an empty directory as snapshot.ZXID, give that directory to --from, and add --allow-no-log. ZXID is the"
+            + " response's header last_zxid without 0x. If that is unknown, use snapshot.0, and the import tells the name";
+
     /** @param zxid the one in its name */
     public record DataFile(Path path, long zxid, FileTime modified) {}
 
     /** Each directory is either the one in zoo.cfg, or its {@code version-2}. */
     public static ServerFiles list(Path dataDir, Path dataLogDir) throws IOException {
+        if (Files.isRegularFile(dataDir)) {
+            throw new CliException(ExitCode.NOT_FOUND, dataDir + " is not a directory. " + STREAMED_SNAPSHOT);
+        }
         Path snapshotDir = resolve(dataDir);
         Path logDir = resolve(dataLogDir);
         var files = new ServerFiles(snapshotDir, logDir, list(snapshotDir, SNAPSHOT), list(logDir, LOG));
         if (files.snapshots.isEmpty() && files.logs.isEmpty()) {
-            throw new CliException(ExitCode.NOT_FOUND, dataDir + " holds no snapshot or log of ZooKeeper");
+            throw new CliException(
+                    ExitCode.NOT_FOUND, dataDir + " holds no snapshot or log of ZooKeeper. " + STREAMED_SNAPSHOT);
         }
         return files;
     }
