@@ -5,9 +5,11 @@ import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.config.ScriptFlags;
 import dev.quorate.ensemble.container.ContainerConfig;
 import dev.quorate.ensemble.container.FolderOwner;
+import dev.quorate.ensemble.container.Mounts;
 import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
 import java.io.IOException;
+import java.nio.file.Path;
 
 /** The commands behind the scripts of the drop-in image. */
 public final class DropIn {
@@ -50,8 +52,19 @@ public final class DropIn {
         var owner = FolderOwner.of(plan.folders(), container.usualOwner(plan.folders()));
         if (handOver) {
             owner.take(plan.folders(), plan.mounts());
+            takeLogFolder(owner, plan.mounts());
         }
         return owner;
+    }
+
+    /** The member runs without log files too, so a failure must not keep it root. */
+    private static void takeLogFolder(FolderOwner owner, Mounts mounts) {
+        var folder = Path.of(System.getenv().getOrDefault("ZOO_LOG_DIR", "/logs"));
+        try {
+            owner.takeLogFolder(folder, mounts);
+        } catch (IOException failed) {
+            System.err.println("User " + owner.uid() + " may be unable to write log files: " + failed.getMessage());
+        }
     }
 
     /** Returns the last line of ZooKeeper's {@code zkServer.sh status}, such as {@code Mode: leader}. */

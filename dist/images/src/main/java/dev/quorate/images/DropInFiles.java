@@ -46,6 +46,9 @@ record DropInFiles(Path root) {
             "opt/zookeeper-3.4.13/conf",
             "opt/zookeeper-3.4.13/data");
 
+    /** Every user may also write the files in this folder, which start scripts edit. */
+    static final String CONF = "conf/";
+
     private static final String BIN = Staged.QUORATE + "/bin/";
     private static final String TOOLS = Staged.QUORATE + "/tools";
     private static final Pattern JAR_NAME = Pattern.compile("(.+)-(\\d[\\d.]*)\\.jar");
@@ -67,6 +70,8 @@ record DropInFiles(Path root) {
                     "usr/bin/start-zk.sh"),
             "zkCli.sh --kafka",
             List.of("usr/bin/zookeeper-shell"),
+            "gosu",
+            List.of("usr/sbin/gosu", "usr/local/bin/gosu", "usr/sbin/su-exec"),
             "nc",
             List.of("usr/bin/nc"),
             "cub",
@@ -92,6 +97,11 @@ record DropInFiles(Path root) {
         for (var file : Staged.sorted(sources.resolve("etc"))) {
             Files.copy(file, newFile("etc/" + file.getFileName()));
         }
+        for (var file : Staged.sorted(sources.resolve(CONF))) {
+            Files.copy(file, newFile(CONF + file.getFileName()));
+            // The member compares the two copies to notice an edit.
+            Files.copy(file, newFile(Staged.QUORATE + "/" + CONF + file.getFileName()));
+        }
         for (var script : Staged.sorted(sources.resolve("bin"))) {
             writeExecutable(BIN + script.getFileName(), Files.readString(script));
         }
@@ -104,6 +114,7 @@ record DropInFiles(Path root) {
             for (var script : List.of("zkServer.sh", "zkCli.sh", "zkCleanup.sh")) {
                 alias(folder + "/bin/" + script, script);
             }
+            writeExecutable(folder + "/bin/zkEnv.sh", "#!/bin/sh\n. /" + BIN + "zkEnv.sh\n");
         }
         for (var path : NEEDLESS_STEPS) {
             writeExecutable(path, "#!/bin/sh\n");

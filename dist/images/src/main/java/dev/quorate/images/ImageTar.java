@@ -130,8 +130,9 @@ record ImageTar(BaseImage base, String name, Architecture architecture, Instant 
         var layer = FileEntriesLayer.builder().setName(layerName);
         for (var file : files) {
             var path = root.relativize(file).toString();
-            var permissions = layerName.equals(DropInFiles.ID) && DropInFiles.OPEN_FOLDERS.contains(path)
-                    ? FilePermissions.fromOctalString("777")
+            boolean isOpen = DropInFiles.OPEN_FOLDERS.contains(path) || path.startsWith(DropInFiles.CONF);
+            var permissions = layerName.equals(DropInFiles.ID) && isOpen
+                    ? FilePermissions.fromOctalString(Files.isDirectory(file) ? "777" : "666")
                     : permissions(file);
             layer.addEntry(file, AbsoluteUnixPath.get("/" + path), permissions, time, owner);
         }

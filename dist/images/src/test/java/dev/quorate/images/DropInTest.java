@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the drop-in image with the mounts, users and commands that were written for ZooKeeper's images. */
 @Tag("images")
@@ -73,6 +74,66 @@ class DropInTest {
         containers.start("zk", List.of(containers.volume(path), option), command.split(" ", -1));
         assertThat(containers.awaitLog("zk", BOUND + 2181)).contains("dataDir=" + path);
         assertThat(containers.shell("zk", USER_OF_MEMBER)).isEqualTo(user);
+    }
+
+    @Test
+    void entrypointWithoutACommandReturnsToTheScript() throws Exception {
+        var script = "/docker-entrypoint.sh; echo clientPort=2182 >>/conf/zoo.cfg; exec zkServer.sh start-foreground";
+        containers.start("zk", List.of("--entrypoint=bash"), "-ec", script);
+        assertThat(containers.awaitLog("zk", BOUND)).contains(BOUND + 2182);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--init=false", "--init"})
+    void entrypointWithoutACommandStartsTheMemberAsTheMainProcess(String option) throws Exception {
+        containers.start("zk", List.of("--entrypoint=/docker-entrypoint.sh", option));
+        containers.awaitLog("zk", BOUND);
+    }
+
+    /** The image exports none of the official image's settings, so a copy of its entrypoint writes empty values. */
+    @Test
+    void ownEntrypointLeavesRootWithGosu() throws Exception {
+        var script = """
+                printf '%s\\n' dataDir=$ZOO_DATA_DIR tickTime=$ZOO_TICK_TIME standaloneEnabled=$ZOO_STANDALONE_ENABLED \\
+                  admin.enableServer=$ZOO_ADMINSERVER_ENABLED 'server.1=localhost:2888:3888;2181' >$ZOO_CONF_DIR/zoo.cfg
+                exec gosu zookeeper zkServer.sh start-foreground""";
+        containers.start("zk", List.of("--entrypoint=bash", "--group-add=99"), "-ec", script);
+        containers.awaitLog("zk", BOUND + 2181);
+        assertThat(containers.shell("zk", USER_OF_MEMBER)).isEqualTo("1000:1000");
+        assertThat(containers.shell("zk", """
+                        for user in zookeeper 1000:users 4711 4711:4712; do
+                          su-exec $user sh -c 'echo $(id -u) $(id -G) $HOME'
+                        done
+                        ! gosu unknown true 2>/dev/null""").lines())
+                .containsExactly("1000 1000 /tmp", "1000 100 /tmp", "4711 0 /", "4711 4712 /");
+    }
+
+    @Test
+    void scriptOfAnyUserReadsAndEditsTheOfficialImagesFiles() throws Exception {
+        var script = """
+                cp /conf/configuration.xsl /conf/logback.xml /tmp
+                echo zookeeper.log.dir=/logs >>/conf/log4j.properties
+                sed s/clientPort=2181/clientPort=2182/ /conf/zoo_sample.cfg >/conf/zoo.cfg
+                . /apache-zookeeper-3.9.3-bin/bin/zkEnv.sh
+                $JAVA -cp "$CLASSPATH" org.apache.zookeeper.server.auth.DigestAuthenticationProvider super:secret
+                exec $JAVA -cp "$CLASSPATH" org.apache.zookeeper.server.quorum.QuorumPeerMain $ZOOCFG""";
+        containers.start("zk", List.of("--user=4711"), "sh", "-euc", script);
+        assertThat(containers.awaitLog("zk", BOUND + 2182))
+                .contains("super:secret->super:", "/conf/log4j.properties has no effect")
+                .doesNotContain("logback.xml", "CLASSPATH");
+    }
+
+    @Test
+    void logbackFileWritesToAVolumeOfRoot() throws Exception {
+        var script = """
+                chmod 755 /logs
+                sed -i 's|ConsoleAppender">|FileAppender"><file>${zookeeper.log.dir}/member.log</file>|' /conf/logback.xml
+                exec zkServer.sh start-foreground""";
+        var flags = "--env=JVMFLAGS=-Dlogback.configurationFile=/conf/logback.xml -Dzookeeper.log.dir=/logs";
+        containers.start("zk", List.of(containers.volume("/logs"), flags), "sh", "-ec", script);
+        containers.shell("zk", "timeout 200 sh -c 'until grep -qs Started.member /logs/member.log; do sleep 1; done'");
+        assertThat(containers.shell("zk", "cat /logs/member.log")).doesNotContain("has no effect");
+        assertThat(containers.shell("zk", USER_OF_MEMBER)).isEqualTo("1000:1000");
     }
 
     @Test

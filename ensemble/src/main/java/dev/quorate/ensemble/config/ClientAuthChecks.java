@@ -29,6 +29,9 @@ final class ClientAuthChecks {
             }
         } else if (file.has(Settings.AUDIT_FILE)) {
             file.safetyWarning("quorate.auditFile has no effect without audit.enable=true");
+        } else if (values.get(Settings.AUDIT_ENABLED) && file.hasLogbackFile()) {
+            file.warning("The audit log goes to standard output, and to no appender of the logback file. To write it to"
+                    + " a file, set quorate.auditFile");
         }
     }
 

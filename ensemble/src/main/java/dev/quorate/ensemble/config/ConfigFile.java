@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.config;
 
 import dev.quorate.admin.Utf8;
+import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -43,6 +44,8 @@ public final class ConfigFile {
     private final @Nullable Map<String, String> variables;
     /** Whether a value that only ZooKeeper accepts is replaced, with a warning, instead of being a problem. */
     private final boolean substitutes;
+
+    private final boolean hasLogbackFile;
     /** Sets, so that a finding that is detected twice is reported once. */
     private final Set<String> problems = new LinkedHashSet<>();
 
@@ -74,6 +77,7 @@ public final class ConfigFile {
     public ConfigFile(Map<String, String> values, @Nullable Map<String, String> variables, Properties flags)
             throws ConfigException {
         substitutes = true;
+        hasLogbackFile = flags.containsKey(Logging.CONFIGURATION_PROPERTY);
         this.variables = variables;
         values.forEach((key, value) -> lines.setProperty(key, variables == null ? value : clean(key, value)));
         if (has(Settings.DYNAMIC_CONFIG_FILE)) {
@@ -102,6 +106,7 @@ public final class ConfigFile {
     /** Creates a configuration from the key-value pairs of a request, whose sender can correct a value at once. */
     ConfigFile(Map<String, String> lines) {
         substitutes = false;
+        hasLogbackFile = false;
         variables = null;
         this.lines.putAll(lines);
         lines.keySet().stream().sorted().forEach(this::checkKey);
@@ -190,6 +195,11 @@ public final class ConfigFile {
 
     public boolean isFromVariables() {
         return variables != null;
+    }
+
+    /** Returns whether a flag names a file that configures the log. */
+    public boolean hasLogbackFile() {
+        return hasLogbackFile;
     }
 
     /** Returns the key, or the variable that has set it. */

@@ -106,8 +106,8 @@ public final class ScriptFlags {
     /** Reports the flags in the variables that do not take effect. */
     void check(ConfigFile file) {
         problems.forEach(file::problem);
-        wordsByVariable.forEach(
-                (variable, words) -> unusedFlags.warnings(variable, words).forEach(file::warning));
+        wordsByVariable.forEach((variable, words) ->
+                unusedFlags.warnings(variable, words, file.hasLogbackFile()).forEach(file::warning));
     }
 
     /** Also reports the variables that have no effect, and the flags in a shell script that was not run. */
@@ -128,11 +128,11 @@ public final class ScriptFlags {
         if (dropIn) {
             exempt.addAll(List.of("ZOOPIDFILE", "ZOO_LOG_DIR"));
         }
-        unusedVariables.inEnvironment(exempt).forEach(file::warning);
+        unusedVariables.inEnvironment(exempt, file.hasLogbackFile()).forEach(file::warning);
         for (var script : dropIn ? List.<Path>of() : scriptsIn(directory)) {
             try {
                 unusedVariables
-                        .inScript(script.toString(), TextFiles.read(script), sourced)
+                        .inScript(script.toString(), TextFiles.read(script), sourced, file.hasLogbackFile())
                         .forEach(file::warning);
             } catch (IOException unreadable) {
                 file.warning("Cannot check the variables in " + script + ": " + TextFiles.describe(unreadable));

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.logging.Logging;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnusedFlags {
     static final String JVM_ADVICE = "pass JVM options in QUORATE_JVM_FLAGS, or in JAVA_TOOL_OPTIONS for the image";
-    static final String LOG_ADVICE = "the member writes no log file, and takes its level from quorate.logLevel";
+    static final String LOG_ADVICE =
+            "set quorate.logLevel, or name a logback file with -D" + Logging.CONFIGURATION_PROPERTY;
 
     /** These ask for nothing, or for what every member does. A local tool can always attach by JMX. */
     private static final Pattern SATISFIED = Pattern.compile(
@@ -25,8 +27,12 @@ final class UnusedFlags {
             + "|java\\.(io\\.tmpdir|library\\.path|security\\.(manager|policy))"
             + "|user\\.(language|country|dir))");
 
-    private static final Pattern LOGGING = Pattern.compile(
-            "-D(log4j2?\\..*|logback\\..*|kafka\\.logs\\.dir|zookeeper\\.(log\\.(dir|file|threshold)|root\\.logger))");
+    private static final Pattern LOG4J = Pattern.compile("-Dlog4j2?\\..*");
+
+    /** Only a logback file can refer to these. */
+    private static final Pattern FOR_LOGBACK_FILE =
+            Pattern.compile("-D(kafka\\.logs\\.dir|zookeeper\\.(log\\.(dir|file|threshold)|root\\.logger))");
+
     private static final Pattern HEAP = Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)(\\d+)([kKmMgGtT]?)");
 
     private final Supplier<List<String>> jvmArguments;
@@ -37,10 +43,10 @@ final class UnusedFlags {
     }
 
     /** Returns one warning for each reason that applies to a word of the variable. */
-    List<String> warnings(String variable, List<String> words) {
+    List<String> warnings(String variable, List<String> words, boolean hasLogbackFile) {
         var namesByReason = new LinkedHashMap<String, List<String>>();
         for (var word : words) {
-            var reason = reason(word);
+            var reason = reason(word, hasLogbackFile);
             if (reason != null) {
                 namesByReason
                         .computeIfAbsent(reason, first -> new ArrayList<>())
@@ -57,10 +63,11 @@ final class UnusedFlags {
     }
 
     /** Returns null if the word takes effect. */
-    private @Nullable String reason(String word) {
+    private @Nullable String reason(String word, boolean hasLogbackFile) {
         if (!word.startsWith("-") || SATISFIED.matcher(word).matches()) {
             return null;
-        } else if (LOGGING.matcher(name(word)).matches()) {
+        } else if (LOG4J.matcher(name(word)).matches()
+                || (!hasLogbackFile && FOR_LOGBACK_FILE.matcher(name(word)).matches())) {
             return LOG_ADVICE;
         } else if (HEAP.matcher(word).matches()) {
             return heapReason(word);

@@ -15,8 +15,11 @@ final class UnusedVariables {
             "JMX(_?PORT|AUTH|SSL|HOSTNAME|LOG4J)",
             "the member opens no JMX port. Monitor it with mntr or the admin port's /metrics");
 
+    /** A logback file can refer to these. */
+    private static final Group LOG_FILE = new Group("ZOO_LOG_(DIR|FILE)|LOG_DIR", UnusedFlags.LOG_ADVICE);
+
     private static final List<Group> ANYWHERE = List.of(
-            new Group("ZOO_LOG_(DIR|FILE)|ZOO_LOG4J_PROP|LOG_DIR|KAFKA_LOG4J_OPTS", UnusedFlags.LOG_ADVICE),
+            new Group("ZOO_LOG4J_PROP|KAFKA_LOG4J_OPTS", UnusedFlags.LOG_ADVICE),
             new Group("KAFKA_GC_LOG_OPTS|GC_LOG_ENABLED|KAFKA_DEBUG", UnusedFlags.JVM_ADVICE),
             new Group("ZOOPIDFILE|PIDFILE|PIDDIR|ZOO_NOEXEC", "the member runs in the foreground, without a PID file"),
             new Group("CLASSPATH|ZOOMAIN", "the member loads only its own classes"));
@@ -41,18 +44,18 @@ final class UnusedVariables {
     }
 
     /** @param exempt the variables that take effect in this image, or that the log already lists */
-    List<String> inEnvironment(Collection<String> exempt) {
+    List<String> inEnvironment(Collection<String> exempt, boolean hasLogbackFile) {
         var names = environment.entrySet().stream()
                 // Kubernetes sets NAME_PORT=tcp://... for each Service.
                 .filter(each -> !each.getValue().isBlank() && !each.getValue().startsWith("tcp://"))
                 .map(Map.Entry::getKey)
                 .filter(name -> !exempt.contains(name))
                 .toList();
-        return warnings("The environment", names, List.of());
+        return warnings("The environment", names, List.of(), hasLogbackFile);
     }
 
     /** @param hasRun whether the script was run, so that the variables with flags took effect */
-    List<String> inScript(String path, String text, boolean hasRun) {
+    List<String> inScript(String path, String text, boolean hasRun, boolean hasLogbackFile) {
         var names = text.lines()
                 .flatMap(line ->
                         ASSIGNMENT.matcher(line.replaceFirst("(^|\\s)#.*", "")).results())
@@ -64,11 +67,14 @@ final class UnusedVariables {
                     String.join("|", ScriptFlags.VARIABLES) + "|ZK_SERVER_HEAP|ZOO_DATADIR_AUTOCREATE_DISABLE",
                     "only bin/quorate-server runs that file"));
         }
-        return warnings(path, names, groups);
+        return warnings(path, names, groups, hasLogbackFile);
     }
 
-    private List<String> warnings(String source, List<String> names, List<Group> further) {
+    private List<String> warnings(String source, List<String> names, List<Group> further, boolean hasLogbackFile) {
         var groups = new ArrayList<>(ANYWHERE);
+        if (!hasLogbackFile) {
+            groups.addFirst(LOG_FILE);
+        }
         groups.add(JMX);
         groups.addAll(further);
         var warnings = new ArrayList<String>();

@@ -218,7 +218,10 @@ public final class ContainerConfig {
         if (image.has(Trait.TOLERATES_IGNORED_SECURITY)) {
             IgnoredSecurity.tolerate(file, variables);
         }
-        filesWithScripts(variables).forEach(path -> scripts.check(file, path.resolveSibling(""), flags));
+        for (var path : filesWithScripts(variables)) {
+            scripts.check(file, path.resolveSibling(""), flags);
+            UnusedLogFiles.report(file, path.resolveSibling(""), root);
+        }
         return file;
     }
 

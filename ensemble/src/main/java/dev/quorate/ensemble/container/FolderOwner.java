@@ -61,6 +61,13 @@ public record FolderOwner(int uid, int gid) {
         }
     }
 
+    /** Hands over a volume for log files. Must run as root. */
+    public void takeLogFolder(Path folder, Mounts mounts) throws IOException {
+        if (Files.isDirectory(folder) && mounts.isOnVolume(folder) && !isOffLimits(folder, mounts)) {
+            takeUnlessOpen(folder, PosixFilePermission.OTHERS_WRITE);
+        }
+    }
+
     /** The member's user can write the configuration, and must not gain what root runs by naming it there. */
     private static boolean isOffLimits(Path folder, Mounts mounts) throws IOException {
         return isBehindLink(folder)

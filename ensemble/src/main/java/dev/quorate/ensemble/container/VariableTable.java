@@ -114,7 +114,7 @@ public final class VariableTable {
                         "The official image ignores it too.",
                         "ZOO_AUTOPURGE_PURGE_INTERVAL",
                         "ZOO_AUTOPURGE_SNAP_RETAIN_COUNT")
-                .unused("The server writes no log file.", "ZOO_LOG_DIR", "ZOO_LOG4J_PROP")
+                .unused("See [log files](#log-files).", "ZOO_LOG_DIR", "ZOO_LOG4J_PROP")
                 .unused("Use the [metrics](metrics.md).", "JMXPORT");
     }
 
@@ -260,6 +260,7 @@ public final class VariableTable {
                 })
                 .readElsewhere(CONFLUENT_DATA_DIR, "The data folder, if it is on a volume.")
                 .readElsewhere(CONFLUENT_LOG_DIR, "The log folder that goes with it.")
+                .readElsewhere("ZOO_LOG_DIR", "The folder for [log files](#log-files), instead of `/logs`.")
                 .readElsewhere(SCRIPT_CONF_DIR, "The folder of the configuration file.")
                 .readElsewhere(SCRIPT_CONF_FILE, "The name or the path of the configuration file.")
                 .readElsewhere(RemoteJmx.PORT, "Opens remote JMX, which has only the JVM's beans.")

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * their reader stalls.
  */
 public final class Logging {
-    private static final String CONFIGURATION_PROPERTY = "logback.configurationFile";
+    public static final String CONFIGURATION_PROPERTY = "logback.configurationFile";
 
     private static final Duration FLUSH_LIMIT = Duration.ofSeconds(2);
     private static final List<QueuedOutput> OUTPUTS = new CopyOnWriteArrayList<>();

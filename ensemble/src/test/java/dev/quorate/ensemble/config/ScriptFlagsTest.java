@@ -124,6 +124,31 @@ class ScriptFlagsTest {
     }
 
     @Test
+    void whatALogbackFileCanReadGetsNoWarning() throws Exception {
+        var flags = "-Dlogback.configurationFile=log.xml -Dlogback.debug=true -Dzookeeper.log.dir=/logs";
+        assertThat(load("", Map.of("JVMFLAGS", flags, "ZOO_LOG_DIR", "/logs")).warnings())
+                .isEmpty();
+        assertThat(load("", Map.of("JVMFLAGS", flags + " -Dlog4j.configuration=a"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .startsWith("JVMFLAGS: -Dlog4j.configuration has no effect");
+    }
+
+    @Test
+    void auditLogBesideALogbackFileGetsAWarningUntilItHasItsOwnFile() throws Exception {
+        var logback = Map.of("JVMFLAGS", "-Dlogback.configurationFile=log.xml");
+        assertThat(load("audit.enable=true", logback).warnings())
+                .singleElement()
+                .asString()
+                .contains("standard output", "quorate.auditFile");
+        assertThat(load("audit.enable=true\nquorate.auditFile=" + folder.resolve("audit"), logback)
+                        .warnings())
+                .isEmpty();
+        assertThat(load("audit.enable=true", Map.of()).warnings()).isEmpty();
+    }
+
+    @Test
     void variablesThatAScriptCannotPassGetAWarning() throws Exception {
         var script = Files.writeString(folder.resolve("java.env"), """
                 # ZOOPIDFILE=/run/zk.pid

@@ -1,12 +1,12 @@
 package dev.quorate.ensemble.container;
 
-import dev.quorate.ensemble.storage.UnusableDataDirException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.storage.UnusableDataDirException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.testkit.TestCa;
 import java.io.IOException;
@@ -387,6 +387,28 @@ class DropInConfigTest {
                 "ZOO_AUTOPURGE_SNAP_RETAIN_COUNT=5",
                 "JVMFLAGS=-server");
         assertThat(config.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"conf/logback.xml", "opt/bitnami/zookeeper/conf/logback.xml"})
+    void logbackFileGetsAWarningUntilAFlagNamesIt(String path) throws Exception {
+        mount("data");
+        var flag = "-Dlogback.configurationFile=" + write(path, "<configuration/>");
+        for (var config : List.of(dropIn(), operatorsImage())) {
+            assertThat(config.warnings()).singleElement().asString().contains(flag, "quorate.auditFile");
+        }
+        assertThat(dropIn("JVMFLAGS=" + flag).warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"logback.xml", "log4j.properties"})
+    void imagesOwnLogFileGetsAWarningOnlyAfterAnEdit(String name) throws Exception {
+        mount("data");
+        write("opt/quorate/conf/" + name, "INFO");
+        write("conf/" + name, "INFO");
+        assertThat(dropIn().warnings()).isEmpty();
+        var edited = write("conf/" + name, "WARN");
+        assertThat(dropIn().warnings()).singleElement().asString().startsWith(edited + " has no effect");
     }
 
     @Test
