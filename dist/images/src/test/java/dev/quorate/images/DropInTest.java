@@ -115,11 +115,11 @@ class DropInTest {
                 echo zookeeper.log.dir=/logs >>/conf/log4j.properties
                 sed s/clientPort=2181/clientPort=2182/ /conf/zoo_sample.cfg >/conf/zoo.cfg
                 . /apache-zookeeper-3.9.3-bin/bin/zkEnv.sh
-                $JAVA -cp "$CLASSPATH" org.apache.zookeeper.server.auth.DigestAuthenticationProvider super:secret
+                $JAVA -cp "$CLASSPATH" org.apache.zookeeper.version.VersionInfoMain
                 exec $JAVA -cp "$CLASSPATH" org.apache.zookeeper.server.quorum.QuorumPeerMain $ZOOCFG""";
         containers.start("zk", List.of("--user=4711"), "sh", "-euc", script);
         assertThat(containers.awaitLog("zk", BOUND + 2182))
-                .contains("super:secret->super:", "/conf/log4j.properties has no effect")
+                .contains("Apache ZooKeeper, version", "/conf/log4j.properties has no effect")
                 .doesNotContain("logback.xml", "CLASSPATH");
     }
 
