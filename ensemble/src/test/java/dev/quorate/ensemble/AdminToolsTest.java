@@ -299,6 +299,9 @@ class AdminToolsTest {
             assertThat(get(admin, "/commands/restore"))
                     .startsWith("HTTP/1.1 403")
                     .contains("quorate restore");
+            assertThat(word(admin, "POST /commands/restore HTTP/1.1\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"))
+                    .startsWith("HTTP/1.1 403")
+                    .contains("quorate restore");
             assertThat(get(admin, "/commands/sysp")).doesNotContain("sun.java.command");
             assertThat(word(ensemble.socketAddress(1), "stat")).containsPattern("Clients:\n" + CLIENT);
         }

@@ -121,7 +121,7 @@ class RevocationTest {
                     .containsExactly("sasl:shop.kafka");
             await().atMost(LIMIT).until(() -> status(member).unusableFiles() != null);
             assertThat(status(member).unusableFiles().toString())
-                    .contains("archive is larger than 64 KiB", "bob.bak has the name of a backup", "6 such files")
+                    .contains("archive is larger than 64 KiB", "bob.bak has the name of a backup", "no login (1): bob~")
                     .doesNotContain("shop.kafka");
         }
     }

@@ -236,7 +236,7 @@ public class RestoreCommand extends JobCommand {
             TenantExposure.ofCopy(tree, from, destination, live)
                     .ifPresent(exposure -> openData.require("Nothing was restored. No tenant is known to own "
                             + destination + ", so " + exposure
-                            + ". Restore into a tenant's subtree. That needs the tenant's own"
+                            + ". Restore into a tenant's subtree, and first create that tenant if it is deleted. That needs its own"
                             + " login, or QUORATE_ENDPOINTS and QUORATE_TOKEN_FILE"));
         } catch (KeeperException e) {
             throw ZooKeeperErrors.explain(e);

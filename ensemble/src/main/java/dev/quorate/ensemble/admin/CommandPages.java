@@ -112,9 +112,18 @@ public final class CommandPages {
         return path.equals(ROOT) || path.startsWith(ROOT + "/");
     }
 
+    /** Whether {@link #get} answers with the subcommand that replaces this command. ZooKeeper's restore is a POST. */
+    public static boolean isReplaced(String path) {
+        return serves(path) && REPLACED.containsKey(nameIn(path));
+    }
+
+    private static String nameIn(String path) {
+        return path.substring(Math.min(path.length(), ROOT.length() + 1));
+    }
+
     /** Handles a path that it {@link #serves}. The reply may be sent later and from another thread. */
     public void get(String path, AdminPages.Reply reply) {
-        String name = path.substring(Math.min(path.length(), ROOT.length() + 1));
+        String name = nameIn(path);
         Page page = pages.stream()
                 .filter(each -> each.names().contains(name))
                 .findFirst()

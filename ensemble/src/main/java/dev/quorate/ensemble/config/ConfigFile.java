@@ -449,7 +449,9 @@ public final class ConfigFile {
             problem(source + ": " + rejection);
             rejections.put(source + ": " + rejection, key);
         } else if (ZooKeeperKeys.contains(key)) {
-            ignoredKeys.add(source(key));
+            if (!(hasLogbackFile && UnusedFlags.isForLogbackFile("-Dzookeeper." + key))) {
+                ignoredKeys.add(source(key));
+            }
             undeclared.put(key, value);
         } else {
             warnOfUnknown(

@@ -58,6 +58,10 @@ final class UnusedFlags {
                 .toList();
     }
 
+    static boolean isForLogbackFile(String flag) {
+        return FOR_LOGBACK_FILE.matcher(name(flag)).matches();
+    }
+
     boolean hasRemoteJmx() {
         return lastArgumentNamed("-Dcom.sun.management.jmxremote.port") != null;
     }
@@ -67,7 +71,7 @@ final class UnusedFlags {
         if (!word.startsWith("-") || SATISFIED.matcher(word).matches()) {
             return null;
         } else if (LOG4J.matcher(name(word)).matches()
-                || (!hasLogbackFile && FOR_LOGBACK_FILE.matcher(name(word)).matches())) {
+                || (!hasLogbackFile && isForLogbackFile(word))) {
             return LOG_ADVICE;
         } else if (HEAP.matcher(word).matches()) {
             return heapReason(word);

@@ -5,6 +5,8 @@ import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.FileLogin;
 import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.settings.Settings;
+import java.util.stream.Collectors;
+import java.util.TreeMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessMode;
@@ -39,6 +41,8 @@ final class UserFiles {
     /** A status shows a limited number of files, which must leave room for the TLS files. */
     private static final int MAX_REPORTED = 5;
 
+    private static final int MAX_NAMED = 20;
+
     private final Path directory;
 
     /** The users whose files a login has read, until they are revoked. */
@@ -53,7 +57,7 @@ final class UserFiles {
 
         Admitted(String user) {
             this.user = user;
-            this.login = new FileLogin("the password file of user " + LogText.quote(user) + " is deleted or empty");
+            this.login = new FileLogin("the password file of user " + LogText.quote(user) + " is deleted or has no password");
         }
 
         void check(Runnable onRevoked) {
@@ -84,7 +88,7 @@ final class UserFiles {
         return text.isEmpty() ? null : new Password(text, admitted.computeIfAbsent(user, Admitted::new).login);
     }
 
-    /** Revokes the logins of the users whose files stay deleted or empty. A changed password revokes nothing. */
+    /** Revokes the logins of the users whose files stay deleted, or hold no password. A changed password revokes nothing. */
     void checkAdmitted(Runnable onRevoked) {
         admitted.values().forEach(each -> each.turn.take(() -> each.check(onRevoked)));
     }
@@ -92,7 +96,8 @@ final class UserFiles {
     /** An I/O error, or a folder that is missing or unreadable, says nothing about a user. */
     private boolean isRemoved(Path file) {
         try {
-            return isEmpty(file, Files.readAttributes(file, BasicFileAttributes.class));
+            var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return !attributes.isRegularFile() || attributes.size() > MAX_PASSWORD_BYTES || isEmpty(file, attributes);
         } catch (NoSuchFileException deleted) {
             return directoryProblem() == null;
         } catch (IOException unknown) {
@@ -101,8 +106,7 @@ final class UserFiles {
     }
 
     private static boolean isEmpty(Path file, BasicFileAttributes attributes) throws IOException {
-        return attributes.isRegularFile()
-                && attributes.size() <= MAX_BLANK_BYTES
+        return attributes.size() <= MAX_BLANK_BYTES
                 && (attributes.size() == 0 || TextFiles.readValue(file).isEmpty());
     }
 
@@ -115,22 +119,22 @@ final class UserFiles {
 
     /** Such a file refuses only its own user, so it prevents no start. */
     Stream<UnusableFile> unusable() {
-        List<String> problems;
+        var problems = new TreeMap<String, String>();
         try (Stream<Path> entries = Files.list(directory)) {
-            problems = entries.filter(entry ->
-                            NAME.matcher(entry.getFileName().toString()).matches())
-                    .sorted()
-                    .flatMap(entry -> Stream.ofNullable(problem(entry)))
-                    .toList();
+            entries.forEach(entry -> {
+                String name = entry.getFileName().toString();
+                String problem = NAME.matcher(name).matches() ? problem(entry) : null;
+                if (problem != null) {
+                    problems.put(name, problem + ". No secret of this file is accepted");
+                }
+            });
         } catch (IOException | UncheckedIOException reportedForTheDirectory) {
             return Stream.empty();
         }
-        var reported = new ArrayList<>(problems.stream()
-                .limit(MAX_REPORTED)
-                .map(problem -> problem + ". No secret of this file is accepted")
-                .toList());
+        var reported = new ArrayList<>(problems.values().stream().limit(MAX_REPORTED).toList());
         if (problems.size() > MAX_REPORTED) {
-            reported.add(directory + " has " + problems.size() + " such files in all");
+            reported.add(directory + " has further files that are no login (" + (problems.size() - MAX_REPORTED) + "): "
+                    + problems.keySet().stream().skip(MAX_REPORTED).limit(MAX_NAMED).collect(Collectors.joining(", ")));
         }
         return reported.stream().map(message -> new UnusableFile(message, false));
     }
@@ -140,7 +144,7 @@ final class UserFiles {
         try {
             var attributes = Files.readAttributes(entry, BasicFileAttributes.class);
             if (!attributes.isRegularFile()) {
-                return null;
+                return attributes.isDirectory() ? null : "The " + subject + " is not a regular file";
             } else if (BACKUP_NAME.matcher(entry.getFileName().toString()).matches()) {
                 return "The " + subject + " has the name of a backup: delete it, or give that user another name";
             } else if (attributes.size() > MAX_PASSWORD_BYTES) {

@@ -499,7 +499,9 @@ public final class Server implements AutoCloseable {
                     String body,
                     Consumer<HttpServer.Answer> answer,
                     HttpServer.Streamer streamer) {
-                if (path.equals(Routes.HISTORY)) {
+                if (CommandPages.isReplaced(path)) {
+                    commandPages.get(path, replyTo(answer));
+                } else if (path.equals(Routes.HISTORY)) {
                     history.post(bearer, body, auditedReplyTo(path, "", from, answer), type -> {
                         security.onAdminCommand(path, "", from, 200);
                         return streamer.begin(type);

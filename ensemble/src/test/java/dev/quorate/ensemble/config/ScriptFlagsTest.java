@@ -128,6 +128,7 @@ class ScriptFlagsTest {
         var flags = "-Dlogback.configurationFile=log.xml -Dlogback.debug=true -Dzookeeper.log.dir=/logs";
         assertThat(load("", Map.of("JVMFLAGS", flags, "ZOO_LOG_DIR", "/logs")).warnings())
                 .isEmpty();
+        assertThat(load("", Map.of("JVMFLAGS", flags)).ignoredKeys()).isEmpty();
         assertThat(load("", Map.of("JVMFLAGS", flags + " -Dlog4j.configuration=a"))
                         .warnings())
                 .singleElement()

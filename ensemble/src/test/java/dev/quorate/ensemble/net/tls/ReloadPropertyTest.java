@@ -210,7 +210,8 @@ class ReloadPropertyTest {
             connected.add(new Connected(
                     "app",
                     clients.withSasl("app", password),
-                    () -> user.file.state == State.DELETED || user.file.state == State.EMPTY));
+                    // A folder in its place is no password file either.
+() -> user.file.state != State.USABLE && user.file.state != State.DAMAGED));
         }
         if (tls.admits(caller)) {
             connected.add(new Connected(
