@@ -14,6 +14,7 @@ import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.SaslClients;
 import dev.quorate.testkit.TestCa;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ class RevocationTest {
             assertThat(SaslClients.identities(carol)).containsExactly("sasl:carol");
             try (var certified = new RawClient(
                     leaked.context().getSocketFactory().createSocket(),
-                    new InetSocketAddress("127.0.0.1", securePort),
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), securePort),
                     (int) LIMIT.toMillis())) {
                 certified.handshake();
 
@@ -120,7 +121,7 @@ class RevocationTest {
             assertThat(SaslClients.identities(clients.withPassword(address, "shop.kafka", "of-kafka")))
                     .containsExactly("sasl:shop.kafka");
             await().atMost(LIMIT).until(() -> status(member).unusableFiles() != null);
-            assertThat(status(member).unusableFiles().toString())
+            assertThat(String.valueOf(status(member).unusableFiles()))
                     .contains("archive is larger than 64 KiB", "bob.bak has the name of a backup", "no login (1): bob~")
                     .doesNotContain("shop.kafka");
         }

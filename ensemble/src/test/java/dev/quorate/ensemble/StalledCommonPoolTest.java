@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.testkit.RawClient;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
@@ -21,7 +22,8 @@ class StalledCommonPoolTest {
         var stalled = new CountDownLatch(threads);
         var released = new Semaphore(0);
         try (var servers = new TestEnsemble(folder, 1)) {
-            InetSocketAddress admin = servers.member(1).config().ports().admin();
+            InetSocketAddress admin =
+                    Objects.requireNonNull(servers.member(1).config().ports().admin());
             for (int i = 0; i < threads; i++) {
                 ForkJoinPool.commonPool().execute(() -> {
                     stalled.countDown();

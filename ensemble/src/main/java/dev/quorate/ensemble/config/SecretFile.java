@@ -102,7 +102,10 @@ final class SecretFile {
     /** A new secret would differ from that of the other members, and a new peer key would lock this member out. */
     private Reading tooShort(String defect) {
         return new Reading(
-                "", defect + ". All members need the same secret: " + (isRevocable() ? "unless you have revoked it, " : "") + "copy the file from another member", State.REMOVED);
+                "",
+                defect + ". All members need the same secret: " + (isRevocable() ? "unless you have revoked it, " : "")
+                        + "copy the file from another member",
+                State.REMOVED);
     }
 
     void apply(Reading reading) {

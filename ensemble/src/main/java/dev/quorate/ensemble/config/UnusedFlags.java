@@ -70,8 +70,7 @@ final class UnusedFlags {
     private @Nullable String reason(String word, boolean hasLogbackFile) {
         if (!word.startsWith("-") || SATISFIED.matcher(word).matches()) {
             return null;
-        } else if (LOG4J.matcher(name(word)).matches()
-                || (!hasLogbackFile && isForLogbackFile(word))) {
+        } else if (LOG4J.matcher(name(word)).matches() || (!hasLogbackFile && isForLogbackFile(word))) {
             return LOG_ADVICE;
         } else if (HEAP.matcher(word).matches()) {
             return heapReason(word);

@@ -5,8 +5,6 @@ import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.FileLogin;
 import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.settings.Settings;
-import java.util.stream.Collectors;
-import java.util.TreeMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessMode;
@@ -15,10 +13,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +56,8 @@ final class UserFiles {
 
         Admitted(String user) {
             this.user = user;
-            this.login = new FileLogin("the password file of user " + LogText.quote(user) + " is deleted or has no password");
+            this.login = new FileLogin(
+                    "the password file of user " + LogText.quote(user) + " is deleted or has no password");
         }
 
         void check(Runnable onRevoked) {
@@ -131,10 +131,14 @@ final class UserFiles {
         } catch (IOException | UncheckedIOException reportedForTheDirectory) {
             return Stream.empty();
         }
-        var reported = new ArrayList<>(problems.values().stream().limit(MAX_REPORTED).toList());
+        var reported =
+                new ArrayList<>(problems.values().stream().limit(MAX_REPORTED).toList());
         if (problems.size() > MAX_REPORTED) {
             reported.add(directory + " has further files that are no login (" + (problems.size() - MAX_REPORTED) + "): "
-                    + problems.keySet().stream().skip(MAX_REPORTED).limit(MAX_NAMED).collect(Collectors.joining(", ")));
+                    + problems.keySet().stream()
+                            .skip(MAX_REPORTED)
+                            .limit(MAX_NAMED)
+                            .collect(Collectors.joining(", ")));
         }
         return reported.stream().map(message -> new UnusableFile(message, false));
     }

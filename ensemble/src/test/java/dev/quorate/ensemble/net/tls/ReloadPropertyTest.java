@@ -211,7 +211,7 @@ class ReloadPropertyTest {
                     "app",
                     clients.withSasl("app", password),
                     // A folder in its place is no password file either.
-() -> user.file.state != State.USABLE && user.file.state != State.DAMAGED));
+                    () -> user.file.state != State.USABLE && user.file.state != State.DAMAGED));
         }
         if (tls.admits(caller)) {
             connected.add(new Connected(
