@@ -1,6 +1,7 @@
 package dev.quorate.admin;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to {@code POST /v1/top}: the operations that this member's own clients sent during the sample. Each
@@ -24,8 +25,10 @@ public record TopResponse(
      * The operations of one session.
      *
      * @param writtenBytes the data of its creates and writes
+     * @param identities the first three, as in {@link SessionsResponse.Connection}
+     * @param tenant empty if the client belongs to none
      */
-    public record ClientLoad(@HexNumber long sessionId, String address, long reads, long writes, long writtenBytes) {}
+    public record ClientLoad(@HexNumber long sessionId, String address, long reads, long writes, long writtenBytes, @MayBeAbsent @Nullable List<String> identities, @MayBeAbsent @Nullable String tenant) {}
 
     /**
      * The requests of one tenant that this member answered. Here a multi counts as one.

@@ -155,6 +155,11 @@ const outdatedNotice = () =>
     : overview.value?.stale &&
       notice('bad', el('b', `The console has had no news of the ensemble since ${time(overview.value.timeMs)}.`));
 
+/** Keys scroll only what has the focus. The Tree page focuses its tree. @param {import('/lib/vue.js').VNode} main */
+function focusScroller({ el: element }) {
+  if (element instanceof HTMLElement && !element.contains(document.activeElement)) element.focus();
+}
+
 const app = component([], () => {
   const currentPage = () => PAGES.find((page) => page.name === route.value.page) ?? PAGES[0];
   usePoll(1000, refreshOverview);
@@ -178,7 +183,7 @@ const app = component([], () => {
           el('.warnings', [...warnings].map(warning)),
           el(
             'main',
-            { class: route.value.page },
+            { key: route.value.page, class: route.value.page, tabindex: -1, onVnodeMounted: focusScroller },
             ['history', 'clients'].includes(route.value.page) && el('h1.unseen', currentPage().title),
             currentPage().view({}),
           ),

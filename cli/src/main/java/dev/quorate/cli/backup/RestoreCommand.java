@@ -4,7 +4,6 @@ import dev.quorate.admin.IssuedPasswords;
 import dev.quorate.cli.backup.format.BackupKey;
 import dev.quorate.cli.backup.history.PointInTime;
 import dev.quorate.cli.backup.restore.MemberMemory;
-import dev.quorate.cli.backup.restore.PastTree;
 import dev.quorate.cli.backup.restore.SubtreeRestore;
 import dev.quorate.cli.backup.restore.TargetOptions;
 import dev.quorate.cli.backup.restore.TenantCredentials;
@@ -230,7 +229,7 @@ public class RestoreCommand extends JobCommand {
         try (Location location = Location.parseBackup(source, s3)) {
             backup = StoredBackup.read(location, key, terminal());
         }
-        PastTree tree = PastTree.of(backup.tree());
+        OfflineTree tree = backup.tree();
         Denials live = target().denials(target().zooKeeper(), new KnownTenants(target()::impliedAdmin));
         try {
             TenantExposure.ofCopy(tree, from, destination, live)

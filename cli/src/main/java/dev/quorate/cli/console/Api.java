@@ -65,8 +65,7 @@ final class Api {
         read("search", SubtreeScans.Search.class, scans::search);
         read("usage", SubtreeScans.Subtree.class, scans::usage);
         read("history", HistoryCalls.Query.class, history::changes);
-        read("preview-undo", HistoryCalls.RowChoice.class, history::previewRow);
-        read("preview-subtree", HistoryCalls.Moment.class, history::previewSubtree);
+        read("preview-undo", HistoryCalls.UndoSelection.class, history::preview);
         read("sessions", ClientCalls.SessionQuery.class, (request, feedback) -> clients.sessions(request));
         read("load", Nothing.class, (request, feedback) -> clients.load());
         read("slow", Nothing.class, (request, feedback) -> clients.slow());
@@ -75,7 +74,7 @@ final class Api {
         write("set-data", Edits.SetData.class, (request, feedback) -> edits.setData(request));
         write("set-acl", Edits.SetAcl.class, (request, feedback) -> edits.setAcl(request));
         write("delete", Edits.Delete.class, edits::delete);
-        write("undo", HistoryCalls.Undo.class, history::undo);
+        write("undo", HistoryCalls.Confirmation.class, history::undo);
         read("stop", Stop.class, (request, feedback) -> stop(request.job()));
     }
 

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The children of some znodes. Reading them takes a moment at most, because the Clients page must work without a session.
  *
  * @param byParent has the znodes that exist
- * @param unknown those for which the session got no answer, or was denied one
+ * @param unanswered those for which the session got no answer
  */
-record ChildNames(Map<String, List<String>> byParent, Set<String> unknown) {
+record ChildNames(Map<String, List<String>> byParent, Set<String> denied, Set<String> unanswered) {
     private static final int MAX_READ = 250;
     private static final Duration WAIT = Duration.ofSeconds(2);
 
@@ -29,7 +29,7 @@ record ChildNames(Map<String, List<String>> byParent, Set<String> unknown) {
 
     static ChildNames of(Set<String> paths, @Nullable ZooKeeper zooKeeper) throws InterruptedException {
         if (zooKeeper == null) {
-            return new ChildNames(Map.of(), paths);
+            return new ChildNames(Map.of(), Set.of(), paths);
         }
         var responses = new ConcurrentHashMap<String, Response>();
         var arrived = new Semaphore(0);
@@ -44,13 +44,15 @@ record ChildNames(Map<String, List<String>> byParent, Set<String> unknown) {
                         },
                         null));
         var unused = arrived.tryAcquire(Math.min(paths.size(), MAX_READ), WAIT.toMillis(), TimeUnit.MILLISECONDS);
-        var result = new ChildNames(new HashMap<>(), new HashSet<>());
+        var result = new ChildNames(new HashMap<>(), new HashSet<>(), new HashSet<>());
         for (String path : paths) {
             Response response = responses.get(path);
             if (response != null && response.code() == KeeperException.Code.OK.intValue()) {
                 result.byParent.put(path, Objects.requireNonNull(response.names()));
+            } else if (response != null && Pipeline.isDenied(response.code())) {
+                result.denied.add(path);
             } else if (response == null || !Pipeline.isGone(response.code())) {
-                result.unknown.add(path);
+                result.unanswered.add(path);
             }
         }
         return result;

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class ClientCalls {
     private static final int MAX_UNCHECKED = 3;
     private static final int MAX_SLOW_REQUESTS = 200;
     private static final int BUSIEST = 8;
+    private static final String TENANT = "tenant:";
     private static final Duration SAMPLE = Duration.ofSeconds(1);
 
     /** In the rankings, writing this much counts as one more operation. */
@@ -59,12 +61,14 @@ final class ClientCalls {
             int total,
             List<SessionsResponse.Session> matches,
             List<Lock> locks,
-            List<String> unchecked,
+            List<String> denied,
+            List<String> unanswered,
+            boolean partial,
             List<String> remarks) {}
 
     /**
      * @param filter keeps the sessions whose id, address, tenant, identity or ephemeral paths contain it, and the locks
-     *     whose path does
+     *     whose path does. {@code tenant:NAME} keeps only those of that tenant
      */
     record SessionQuery(String filter, Order order, int offset) {}
 
@@ -93,12 +97,17 @@ final class ClientCalls {
     record Contender(String path, @Nullable Client client) {}
 
     /**
-     * @param holders the first of {@code holding}; none if a lock of kazoo could not be read
+     * @param holders the first of {@code holding}
+     * @param confirmed false if a holder that is not ephemeral may precede them, because the lock could not be read
      * @param waiters the first of {@code waiting}, in their order
      */
-    record Lock(String path, List<Contender> holders, int holding, List<Contender> waiters, int waiting) {}
+    record Lock(String path, List<Contender> holders, int holding, boolean confirmed, List<Contender> waiters, int waiting) {}
 
-    /** @param unchecked some of the znodes that the console had to read to be sure of the locks, and could not */
+    /**
+     * @param denied some of the znodes that the console had to read to be sure of the locks, and may not
+     * @param unanswered some of those for which its session got no answer
+     * @param partial whether a member's connections are left out, so that a session without one may have one
+     */
     record Sessions(
             int total,
             int matches,
@@ -106,11 +115,19 @@ final class ClientCalls {
             int pageSize,
             List<Row> rows,
             List<Lock> locks,
-            List<String> unchecked,
+            List<String> denied,
+            List<String> unanswered,
+            boolean partial,
             List<String> remarks) {}
 
-    /** @param clients those of the sample, by session id */
-    record Load(LoadSample sample, Map<String, Client> clients, List<String> remarks) {}
+    /**
+     * @param clients those of the sample, by session id, unless their login is not known
+     * @param disconnected the ids of those that their member no longer lists
+     * @param partial whether a member is left out, or is not part of a quorum
+     */
+    record Load(LoadSample sample, Map<String, Client> clients, Set<String> disconnected, boolean partial, List<String> remarks) {}
+
+    private record Fetched(Map<Long, SessionsResponse.Session> sessions, boolean partial) {}
 
     record Slow(SlowRequests slow, List<String> remarks) {}
 
@@ -137,13 +154,16 @@ final class ClientCalls {
                 PAGE_SIZE,
                 matches.stream().skip(offset).limit(PAGE_SIZE).map(this::row).toList(),
                 listing.locks(),
-                listing.unchecked(),
+                listing.denied(),
+ listing.unanswered(),
+ listing.partial(),
                 listing.remarks());
     }
 
     private Listing list(SessionQuery query) throws InterruptedException {
         var remarks = new ArrayList<String>();
-        Map<Long, SessionsResponse.Session> sessions = fetchAll(remarks);
+        Fetched fetched = fetchAll(remarks);
+        Map<Long, SessionsResponse.Session> sessions = fetched.sessions();
         String filter = query.filter().strip().toLowerCase(Locale.ROOT);
         List<SessionsResponse.Session> matches = sessions.values().stream()
                 .filter(session -> matches(session, filter))
@@ -179,21 +199,31 @@ final class ClientCalls {
                 matches,
                 locks.stream()
                         .limit(MAX_LOCKS)
-                        .map(lock -> doubtful.contains(lock.path())
-                                ? Locks.withChildren(lock, queues.byParent().get(lock.path()))
-                                : lock)
-                        .map(lock -> new Lock(
-                                lock.path(),
-                                contenders(lock.holders()),
-                                lock.holders().size(),
-                                contenders(lock.waiters()),
-                                lock.waiters().size()))
+                        .map(lock -> {
+                            List<String> children = queues.byParent().get(lock.path());
+                            return children == null
+                                    ? lock(lock, !doubtful.contains(lock.path()))
+                                    : lock(Locks.withChildren(lock, children), true);
+                        })
                         .toList(),
-                Stream.concat(semaphores.unknown().stream(), queues.unknown().stream())
-                        .sorted()
-                        .limit(MAX_UNCHECKED)
-                        .toList(),
+                firstOf(semaphores.denied(), queues.denied()),
+                firstOf(semaphores.unanswered(), queues.unanswered()),
+                fetched.partial(),
                 remarks);
+    }
+
+    private Lock lock(Locks.Lock lock, boolean confirmed) {
+        return new Lock(
+                lock.path(),
+                contenders(lock.holders()),
+                lock.holders().size(),
+                confirmed,
+                contenders(lock.waiters()),
+                lock.waiters().size());
+    }
+
+    private static List<String> firstOf(Set<String> paths, Set<String> more) {
+        return Stream.concat(paths.stream(), more.stream()).sorted().limit(MAX_UNCHECKED).toList();
     }
 
     private ChildNames read(Set<String> paths) throws InterruptedException {
@@ -212,7 +242,7 @@ final class ClientCalls {
      * Includes the sessions without a connection, and the ephemeral znodes. The newest member that responds lists those.
      * It fails if none does, because an empty list would say that no lock is held.
      */
-    private Map<Long, SessionsResponse.Session> fetchAll(List<String> remarks) throws InterruptedException {
+    private Fetched fetchAll(List<String> remarks) throws InterruptedException {
         List<MemberReport> reports = monitor.reports();
         MemberStatus lister = newest(reports);
         Map<Integer, SessionsResponse> responses = fetch(reports, lister.id(), remarks);
@@ -224,7 +254,9 @@ final class ClientCalls {
             remarks.add(
                     "Member " + lister.id() + " is not part of a quorum, so its sessions and locks may be outdated");
         }
-        return merge(responses, remarks);
+        boolean partial = reports.stream().anyMatch(report -> report.id() != null && !responses.containsKey(report.id()))
+                || responses.values().stream().anyMatch(SessionsResponse::truncated);
+        return new Fetched(merge(responses, remarks), partial);
     }
 
     private static MemberStatus newest(List<MemberReport> reports) {
@@ -287,6 +319,9 @@ final class ClientCalls {
 
     private static boolean isNamed(SessionsResponse.Session session, String filter) {
         SessionsResponse.Connection connection = session.connection();
+        if (filter.startsWith(TENANT)) {
+            return connection != null && connection.tenant().equalsIgnoreCase(filter.substring(TENANT.length()));
+        }
         return Units.hex(session.sessionId()).contains(filter)
                 || (connection != null
                         && contains(
@@ -354,22 +389,35 @@ final class ClientCalls {
         } finally {
             sampling.readLock().unlock();
         }
-        Set<String> busiest =
-                sample.clients().stream().map(LoadSample.ClientLoad::sessionId).collect(Collectors.toSet());
+        boolean partial = !remarks.isEmpty();
         Set<Integer> members =
                 sample.clients().stream().map(LoadSample.ClientLoad::member).collect(Collectors.toSet());
-        var clients = new HashMap<String, Client>();
+        Map<Integer, SessionsResponse> listings = Map.of();
         try {
             if (!members.isEmpty()) {
-                merge(fetch(only(reports, members), null, new ArrayList<>()), new ArrayList<>()).values().stream()
-                        .map(this::client)
-                        .filter(client -> busiest.contains(client.sessionId()))
-                        .forEach(client -> clients.put(client.sessionId(), client));
+                listings = fetch(only(reports, members), null, new ArrayList<>());
             }
         } catch (CliException e) {
-            remarks.add("Identities are missing: " + e.getMessage());
+            remarks.add("The busiest sessions could not be looked up: " + e.getMessage());
         }
-        return new Load(sample, clients, remarks);
+        Map<Long, SessionsResponse.Session> connected = merge(listings, new ArrayList<>());
+        var clients = new HashMap<String, Client>();
+        var disconnected = new HashSet<String>();
+        for (LoadSample.ClientLoad each : sample.clients()) {
+            long id = Api.sessionId(each.sessionId());
+            SessionsResponse.Session session = connected.get(id);
+            SessionsResponse listing = listings.get(each.member());
+            if (session != null) {
+                clients.put(each.sessionId(), client(session));
+            } else if (each.identities() != null) {
+                String tenant = Objects.requireNonNullElse(each.tenant(), "");
+                clients.put(each.sessionId(), new Client(each.sessionId(), each.address(), each.identities(), tenant, false));
+            }
+            if (session == null && listing != null && !listing.truncated()) {
+                disconnected.add(each.sessionId());
+            }
+        }
+        return new Load(sample, clients, disconnected, partial, remarks);
     }
 
     private static LoadSample heaviest(LoadSample all) {

@@ -1,13 +1,15 @@
 package dev.quorate.cli.console;
 
 import dev.quorate.cli.backup.changes.ChangePage;
-import dev.quorate.cli.backup.changes.Loss;
+import dev.quorate.cli.backup.changes.SelectedChanges;
 import dev.quorate.cli.backup.changes.Position;
-import dev.quorate.cli.backup.changes.RecentDeletes;
+import dev.quorate.cli.backup.changes.Selection;
 import dev.quorate.cli.backup.changes.ZnodeChange;
 import dev.quorate.cli.backup.history.TreeSource;
-import dev.quorate.cli.backup.restore.SubtreeRestore;
-import dev.quorate.cli.backup.restore.SubtreeUndo;
+import dev.quorate.cli.znode.ZnodePath;
+import java.util.function.Predicate;
+import org.apache.zookeeper.ZooKeeper;
+import dev.quorate.cli.backup.restore.Undo;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
@@ -37,7 +39,7 @@ final class HistoryCalls {
     private final Recent<ChangePage.Filter, ChangePage.Series> listed = new Recent<>(KEPT);
     private final Recent<String, Planned> previewed = new Recent<>(KEPT);
 
-    private record Planned(String clusterId, SubtreeUndo undo) {}
+    private record Planned(String clusterId, Undo undo) {}
 
     /**
      * @param sinceMs 0 for the whole retained log
@@ -48,13 +50,13 @@ final class HistoryCalls {
 
     record Side(@Nullable Value value, List<String> acl) {}
 
-    record Earlier(String path, long znodes, String undoZxid, long timeMs, boolean cut) {}
+    record Earlier(String path, long znodes, long timeMs) {}
 
     /** See {@link ZnodeChange}. */
     record Row(
             String id,
             String zxid,
-            String undoZxid,
+            String firstId,
             long firstTimeMs,
             long timeMs,
             ZnodeChange.Author author,
@@ -66,9 +68,7 @@ final class HistoryCalls {
             @Nullable Side before,
             @Nullable Side after,
             boolean cut,
-            boolean slow,
-            @Nullable Earlier earlier,
-            @Nullable String otherSession) {}
+            @Nullable Earlier earlier) {}
 
     record Page(
             List<Row> changes,
@@ -76,15 +76,20 @@ final class HistoryCalls {
             @Nullable String older,
             @Nullable Long logStartMs) {}
 
-    /** The undo of one row. See {@link Loss#read}. */
-    record RowChoice(String id, String session, long fromMs, boolean withEarlier) {}
+    /** @param id that of a change; empty if only the time counts */
+    record Boundary(String id, long timeMs) {}
 
-    /** A subtree after the transaction {@code zxid}, which a change at {@code timeMs} follows. */
-    record Moment(String path, String zxid, long timeMs) {}
+    /**
+     * See {@link Selection}.
+     *
+     * @param session empty for all sessions
+     */
+    record UndoSelection(String path, Boundary first, Boundary last, String session) {}
 
-    /** See {@link SubtreeUndo.Write}. */
+    /** See {@link Undo.Write}. */
     record Write(
             String path,
+            boolean changedSince,
             boolean missing,
             boolean data,
             boolean acl,
@@ -93,25 +98,23 @@ final class HistoryCalls {
             @Nullable Long lostMs) {}
 
     /**
-     * @param plan names the plan for an {@link Undo}
-     * @param change the row as the preview has found it; null for a {@link Moment}
-     * @param justDeleted the znodes that the subtree of a {@link Moment} lost in the minute before it
+     * @param plan names the plan for a {@link Confirmation}
+     * @param logStartMs see {@link SelectedChanges}
      * @param counters sentences about the sequence counters
      * @param denied why subtrees were not compared
      */
     record Preview(
             String plan,
-            @Nullable Row change,
-            long justDeleted,
-            SubtreeUndo.Counts counts,
+            Nearby nearby,
+            @Nullable Long logStartMs,
+            Undo.Account account,
             List<Write> writes,
+            long counterSteps,
             List<String> counters,
             List<String> denied) {}
 
-    record Undo(String plan, boolean overwrite, String job) implements Api.Stoppable {}
-
-    /** @param remarks what the undo has left as it is */
-    record Undone(long created, long overwritten, List<String> remarks) {}
+    /** @param include the paths of the znodes that are written although they have changed since, unless all are */
+    record Confirmation(String plan, Set<String> include, boolean includeAll, String job) implements Api.Stoppable {}
 
     HistoryCalls(Connections connections) {
         this.connections = connections;
@@ -176,7 +179,7 @@ final class HistoryCalls {
         return new Row(
                 change.position().toString(),
                 Units.hex(change.position().zxid()),
-                Units.hex(change.undoZxid()),
+                change.first().toString(),
                 change.firstTimeMs(),
                 change.timeMs(),
                 change.author(),
@@ -188,16 +191,7 @@ final class HistoryCalls {
                 sideOrNull(change.before()),
                 sideOrNull(change.after()),
                 change.cut(),
-                change.isSlow(),
-                earlier == null
-                        ? null
-                        : new Earlier(
-                                earlier.path(),
-                                earlier.znodes(),
-                                Units.hex(earlier.undoZxid()),
-                                earlier.timeMs(),
-                                earlier.cut()),
-                change.otherSession());
+                earlier == null ? null : new Earlier(earlier.path(), earlier.znodes(), earlier.timeMs()));
     }
 
     private static @Nullable Side sideOrNull(ZnodeChange.@Nullable Content content) {
@@ -210,61 +204,61 @@ final class HistoryCalls {
                 content.acl());
     }
 
-    Preview previewRow(RowChoice choice, Feedback feedback) throws KeeperException, InterruptedException {
-        Position position = Position.parse(choice.id());
-        long session = Api.sessionId(choice.session());
-        return preview(() -> {
-            Loss loss =
-                    Loss.read(connections.admin(), feedback, position, session, choice.fromMs(), choice.withEarlier());
-            return new Found(SubtreeUndo.of(loss, connections.zooKeeper(), feedback), row(loss.change()), 0);
-        });
-    }
-
-    Preview previewSubtree(Moment moment, Feedback feedback) throws KeeperException, InterruptedException {
-        String top = Api.path(moment.path());
-        long zxid = Api.zxid(moment.zxid());
-        return preview(() -> {
-            var past = RecentDeletes.read(connections.admin(), feedback, top, zxid, moment.timeMs());
-            return new Found(SubtreeUndo.of(past.tree(), top, connections.zooKeeper(), feedback), null, past.znodes());
-        });
-    }
-
-    private record Found(SubtreeUndo undo, @Nullable Row change, long justDeleted) {}
-
-    private interface Search {
-        Found run() throws KeeperException, InterruptedException;
-    }
-
-    private Preview preview(Search search) throws KeeperException, InterruptedException {
+    Preview preview(UndoSelection request, Feedback feedback) throws KeeperException, InterruptedException {
+        Selection selection = parse(request);
         String clusterId = authorizeUndo();
-        String plan = UUID.randomUUID().toString();
-        Found found;
         replay.lockInterruptibly();
         try {
             previewed.clear();
-            found = search.run();
-            previewed.put(plan, new Planned(clusterId, found.undo()));
+            var changes = SelectedChanges.read(connections.admin(), feedback, selection);
+            ZooKeeper client = connections.zooKeeper();
+            Undo undo = Undo.of(changes, client, feedback);
+            Undo.Account forecast = undo.forecast();
+            var preview = new Preview(
+                    UUID.randomUUID().toString(),
+                    Nearby.of(changes.surroundings()),
+                    changes.logStartMs(),
+                    forecast,
+                    undo.listWrites(client).stream().map(HistoryCalls::write).toList(),
+                    undo.counterSteps(),
+                    undo.counterRemarks(),
+                    connections.denials().reasons(Undo.denied(forecast)));
+            previewed.put(preview.plan(), new Planned(clusterId, undo));
+            return preview;
         } finally {
             replay.unlock();
         }
-        SubtreeUndo undo = found.undo();
-        return new Preview(
-                plan,
-                found.change(),
-                found.justDeleted(),
-                undo.counts(),
-                undo.writes().stream()
-                        .map(each -> new Write(
-                                each.path(),
-                                each.missing(),
-                                each.data(),
-                                each.acl(),
-                                side(each.past()),
-                                sideOrNull(each.present()),
-                                each.lostMs()))
-                        .toList(),
-                undo.counterRemarks(),
-                connections.denials().reasons(undo.denied()));
+    }
+
+    private static Selection parse(UndoSelection request) {
+        String path = Api.path(request.path());
+        if (ZnodePath.contains("/zookeeper", path)) {
+            throw CliException.usage(path + " belongs to the ensemble itself, and cannot be restored");
+        }
+        Selection.Boundary first = parse(request.first());
+        Selection.Boundary last = parse(request.last());
+        if (first.position() == null || last.position() == null
+                ? first.timeMs() > last.timeMs()
+                : first.position().compareTo(last.position()) > 0) {
+            throw CliException.usage("The selection ends before it starts");
+        }
+        return new Selection(path, first, last, request.session().isEmpty() ? null : Api.sessionId(request.session()));
+    }
+
+    private static Selection.Boundary parse(Boundary boundary) {
+        return new Selection.Boundary(boundary.id().isEmpty() ? null : Position.parse(boundary.id()), boundary.timeMs());
+    }
+
+    private static Write write(Undo.Write write) {
+        return new Write(
+                write.path(),
+                write.changedSince(),
+                write.missing(),
+                write.data(),
+                write.acl(),
+                side(write.past()),
+                sideOrNull(write.present()),
+                write.lostMs());
     }
 
     private String authorizeUndo() {
@@ -274,23 +268,15 @@ final class HistoryCalls {
     }
 
     /** A plan runs once, because its own writes outdate it. */
-    Undone undo(Undo request, Feedback feedback) throws KeeperException, InterruptedException {
+    Undo.Result undo(Confirmation request, Feedback feedback) throws KeeperException, InterruptedException {
         String clusterId = authorizeUndo();
         Planned planned = previewed.remove(request.plan());
         if (planned == null || !planned.clusterId().equals(clusterId)) {
             throw new CliException(
                     ExitCode.CONFLICT, "Nothing was restored, because the preview has expired. Check the new one");
         }
-        SubtreeUndo undo = planned.undo();
-        SubtreeRestore.Result result =
-                undo.apply(connections.zooKeeper(), request.overwrite(), connections.currentDenials(), feedback);
-        var remarks = new ArrayList<String>();
-        long createdByOthers = undo.counts().missing() - result.created();
-        if (createdByOthers > 0) {
-            remarks.add("The undo has kept " + Units.count(createdByOthers, "znode")
-                    + " that another client created after the preview");
-        }
-        result.describeCountersSkipped().ifPresent(remarks::add);
-        return new Undone(result.created(), result.overwritten(), remarks);
+        Predicate<String> included = path -> request.includeAll() || request.include().contains(path);
+        boolean includesAny = request.includeAll() || !request.include().isEmpty();
+        return planned.undo().apply(connections.zooKeeper(), includesAny ? included : null, connections.currentDenials(), feedback);
     }
 }

@@ -134,15 +134,10 @@ final class Locks {
 
     /**
      * Adds the contenders that no listed session owns. Those behind the listed ones may just be newer than the list.
-     *
-     * @param children null if they could not be read, which leaves the holder unknown
      */
-    static Lock withChildren(Lock lock, @Nullable List<String> children) {
+    static Lock withChildren(Lock lock, List<String> children) {
         var queue = new ArrayList<>(lock.holders());
         queue.addAll(lock.waiters());
-        if (children == null) {
-            return new Lock(lock.path(), List.of(), queue);
-        }
         Contender last = queue.getLast();
         Set<String> listed = queue.stream().map(Contender::path).collect(Collectors.toSet());
         for (String name : children) {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.operate;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.quorate.admin.SessionsRequest;
 import dev.quorate.admin.TopRequest;
@@ -32,6 +33,7 @@ public record LoadSample(
      * The operations of one session.
      *
      * @param tenant null if it has none, or that is not known
+     * @param identities null if they are not known
      */
     public record ClientLoad(
             int member,
@@ -42,9 +44,11 @@ public record LoadSample(
             long writtenBytes,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String tenant) {}
+            String tenant,
 
-    /** Asks the members for the tenant of each client. A client that has disconnected since the sample gets none. */
+            @JsonIgnore @Nullable List<String> identities) {}
+
+    /** Asks the members for the tenant of each client. The sample of a member of 0.10.0 lacks it. */
     LoadSample withTenantsOfClients(Admin admin, List<MemberReport> reports) {
         if (tenants.isEmpty() || clients.isEmpty()) {
             return this;
@@ -74,7 +78,8 @@ public record LoadSample(
                         each.reads,
                         each.writes,
                         each.writtenBytes,
-                        tenantBySession.get(each.sessionId)))
+                        tenantBySession.getOrDefault(each.sessionId, each.tenant),
+ each.identities))
                 .toList();
         return new LoadSample(durationMs, reads, writes, approximate, named, paths, tenants);
     }
@@ -116,7 +121,8 @@ public record LoadSample(
                         client.reads(),
                         client.writes(),
                         client.writtenBytes(),
-                        null));
+                        "".equals(client.tenant()) ? null : client.tenant(),
+ client.identities()));
             }
             response.paths().forEach(path -> paths.merge(path.path(), path, LoadSample::sum));
         });

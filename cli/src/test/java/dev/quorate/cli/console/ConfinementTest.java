@@ -101,7 +101,6 @@ class ConfinementTest {
     }
 
     private static void checkConsole(InProcessEnsemble ensemble, Cli kafka) throws Exception {
-        String beforeDelete = Units.hex(ensemble.status(1).appliedZxid());
         kafka.ok("delete", "/apps/kafka/brokers", "--yes");
         try (var console = new RunningConsole(ensemble.cli().start("ui"))) {
             JsonNode tenant = await().atMost(InProcessMembers.LIMIT)
@@ -110,9 +109,9 @@ class ConfinementTest {
             assertThat(tenant.at("/znodes").toString()).isEqualTo("{\"used\":1.0,\"limit\":2.0}");
             assertThat(tenant.at("/refused").asInt()).isEqualTo(1);
 
-            JsonNode undo = console.call("preview-subtree", Map.of("path", "/apps", "zxid", beforeDelete, "timeMs", 0));
-            assertThat(undo.at("/counts/unreadable").asInt()).isEqualTo(2);
-            assertThat(undo.get("denied")).singleElement().asString().contains("/apps/kafka belongs to tenant kafka");
+            JsonNode undo = console.previewNewest("/apps");
+            assertThat(undo.at("/account/counts/UNREADABLE").asInt()).isEqualTo(1);
+            assertThat(undo.get("denied")).singleElement().asString().contains("/apps/kafka/brokers belongs to tenant kafka");
 
             JsonNode usage = console.call("usage", Map.of("path", "/apps"));
             assertThat(usage.at("/top/partial").asBoolean()).isTrue();

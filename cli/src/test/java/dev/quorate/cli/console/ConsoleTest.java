@@ -1,6 +1,9 @@
 package dev.quorate.cli.console;
 
 import static dev.quorate.cli.console.ExampleApplication.createZnode;
+import static dev.quorate.cli.console.RunningConsole.undo;
+import dev.quorate.cli.console.HistoryCalls.Boundary;
+import dev.quorate.cli.console.HistoryCalls.UndoSelection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -124,7 +127,7 @@ class ConsoleTest {
                     "delete",
                     Map.of("path", "/kept", "newestCzxid", "0xfffffffff", "job", ""),
                     "undo",
-                    Map.of("plan", "", "overwrite", true, "job", ""),
+                    Map.of("plan", "", "include", List.of(), "includeAll", false, "job", ""),
                     "preview-delete",
                     Map.of("path", "/kept"));
             for (var write : writes.entrySet()) {
@@ -214,6 +217,10 @@ class ConsoleTest {
                             .get("rows"))
                     .map(row -> row.at("/client/tenant").asText())
                     .containsExactly("billing");
+            for (String tenant : List.of("billing", "bill")) {
+                assertThat(console.call("sessions", Map.of("filter", "tenant:" + tenant, "order", "NEWEST", "offset", 0)).get("rows"))
+                        .hasSize(tenant.equals("billing") ? 1 : 0);
+            }
         }
     }
 
@@ -261,26 +268,13 @@ class ConsoleTest {
         int rows = history("/counted").size();
 
         JsonNode preview = console.previewNewest("/counted");
-        assertThat(preview.at("/counts/counterSteps").asInt()).isEqualTo(30);
+        assertThat(preview.at("/counterSteps").asInt()).isEqualTo(30);
         assertThat(preview.get("counters").toString())
                 .contains("30 times below /counted/ids", "not advanced for /counted/named");
-        assertThat(console.call("undo", undo(preview, false)).get("remarks").toString())
+        assertThat(console.call("undo", undo(preview)).get("remarks").toString())
                 .contains("/counted/named");
         assertThat(client.exists("/counted/ids", false).getCversion()).isEqualTo(60);
         assertThat(history("/counted")).hasSize(rows + 4);
-    }
-
-    @Test
-    void subtreeFromTheMiddleOfADeleteSaysSo() throws Exception {
-        createZnode(client, "/middle/a", EMPTY);
-        client.delete("/middle/a", -1);
-        String zxid = "0x" + Long.toHexString(client.exists("/middle", false).getPzxid());
-        client.delete("/middle", -1);
-
-        assertThat(console.call("preview-subtree", moment("/middle", zxid))
-                        .get("justDeleted")
-                        .asInt())
-                .isEqualTo(1);
     }
 
     @Test
@@ -294,7 +288,7 @@ class ConsoleTest {
         try (var relay = Relay.cutting(ensemble.adminAddress(1), 800_000, cutting::get);
                 var own = new RunningConsole(
                         ensemble.cli().start("ui", "--allow-writes", "-e", relay.address(), "--token-file=" + token))) {
-            var undo = undo(own.previewNewest("/replayed/once/a"), false);
+            var undo = undo(own.previewNewest("/replayed/once/a"));
             var older = query(
                     "/replayed",
                     own.call("history", query("/replayed", "")).get("older").asText());
@@ -306,7 +300,7 @@ class ConsoleTest {
 
             cutting.set(true);
             assertThat(own.call("history", older).get("changes")).hasSize(3);
-            assertThat(own.call("undo", undo).get("created").asInt()).isEqualTo(3);
+            assertThat(own.call("undo", undo).at("/account/counts/RESTORED").asInt()).isEqualTo(3);
             assertThat(client.getData("/replayed/once/a", false, null))
                     .asString(UTF_8)
                     .isEqualTo("good");
@@ -334,9 +328,9 @@ class ConsoleTest {
                 .contains("Nothing was deleted");
 
         client.setData("/seen/a", "bad".getBytes(UTF_8), -1);
-        var undo = undo(console.previewNewest("/seen/a"), true);
+        var undo = undo(console.previewNewest("/seen/a"));
         client.setData("/seen/a", "repaired".getBytes(UTF_8), -1);
-        assertThat(console.failure("undo", undo)).contains("Nothing was restored");
+        assertThat(console.call("undo", undo).at("/account/left/CHANGED_AFTER_PREVIEW/0").asText()).isEqualTo("/seen/a");
         assertThat(client.getData("/seen/a", false, null)).asString(UTF_8).isEqualTo("repaired");
 
         ZKUtil.deleteRecursive(client, "/seen");
@@ -345,14 +339,6 @@ class ConsoleTest {
                         "set-data",
                         Map.of("path", "/seen/a", "czxid", newest, "version", 0, "content", "", "gzip", false)))
                 .contains("created again");
-    }
-
-    private static Map<String, ?> undo(JsonNode preview, boolean overwrite) {
-        return Map.of("plan", preview.get("plan"), "overwrite", overwrite, "job", "");
-    }
-
-    private static Map<String, ?> moment(String path, String zxid) {
-        return Map.of("path", path, "zxid", zxid, "timeMs", System.currentTimeMillis());
     }
 
     private String czxid(String path) throws Exception {
@@ -364,16 +350,15 @@ class ConsoleTest {
         createZnode(client, "/listed/a", EMPTY);
         createZnode(client, "/listed/b", EMPTY);
         createZnode(client, "/listed/c", EMPTY);
-        var before = moment("/listed", czxid("/listed/c"));
-        client.delete("/listed/a", -1);
-        client.delete("/listed/c", -1);
-        JsonNode preview = console.call("preview-subtree", before);
+        client.multi(List.of(Op.delete("/listed/a", -1), Op.delete("/listed/c", -1)));
+        UndoSelection row = console.newest("/listed/a");
+        JsonNode preview = console.preview(new UndoSelection("/listed", row.first(), new Boundary("", Long.MAX_VALUE / 2), ""));
         client.delete("/listed/b", -1);
         createZnode(client, "/listed/c", "newer".getBytes(UTF_8));
 
-        JsonNode done = console.call("undo", undo(preview, false));
-        assertThat(done.get("created").asInt()).isEqualTo(1);
-        assertThat(done.get("remarks").toString()).contains("kept 1 znode that another client created");
+        JsonNode done = console.call("undo", undo(preview));
+        assertThat(done.at("/account/counts/RESTORED").asInt()).isEqualTo(1);
+        assertThat(done.at("/account/left").toString()).isEqualTo("{\"CHANGED_AFTER_PREVIEW\":[\"/listed/c\"]}");
         assertThat(client.getChildren("/listed", false)).containsExactlyInAnyOrder("a", "c");
         assertThat(client.getData("/listed/c", false, null)).asString(UTF_8).isEqualTo("newer");
     }
@@ -452,6 +437,26 @@ class ConsoleTest {
     }
 
     @Test
+    void busyClientKeepsItsLoginAfterItsSessionHasEnded() throws Exception {
+        String identity = "digest:" + DigestAuthenticationProvider.generateDigest("dave:secret-password");
+        ensemble.cli().ok("tenant", "brief", "--path", "/brief", "--add-identity", identity);
+        try (var load = new ExampleApplication(ensemble.clientAddress(1))) {
+            load.repeat(Duration.ZERO, () -> {
+                try (var once = new ExampleApplication(ensemble.clientAddress(1))) {
+                    once.connect("dave").setData("/brief", new byte[500_000], -1);
+                }
+            });
+            await().atMost(InProcessEnsemble.LIMIT).untilAsserted(() -> {
+                JsonNode busiest = console.call("load", Map.of());
+                assertThat(busiest.get("disconnected")).anySatisfy(id -> {
+                    assertThat(busiest.at("/clients/" + id.asText() + "/tenant").asText()).isEqualTo("brief");
+                    assertThat(busiest.at("/clients/" + id.asText() + "/identities/0").asText()).isEqualTo("digest:dave");
+                });
+            });
+        }
+    }
+
+    @Test
     void writerOfLargeValuesRanksAboveAMoreFrequentReader() throws Exception {
         createZnode(client, "/heavy", EMPTY);
         try (var load = new ExampleApplication(ensemble.clientAddress(1))) {
@@ -473,34 +478,25 @@ class ConsoleTest {
                 new ACL(ZooDefs.Perms.ALL & ~ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE),
                 new ACL(ZooDefs.Perms.ALL, new Id("digest", "bob:HASH"))));
         client.create("/masked", "good".getBytes(UTF_8), acl, CreateMode.PERSISTENT);
-        String before = "0x" + Long.toHexString(client.exists("/masked", false).getCzxid());
         client.setData("/masked", EMPTY, -1);
+        UndoSelection write = console.newest("/masked");
+        client.delete("/masked", -1);
+        client.create("/masked", EMPTY, acl, CreateMode.PERSISTENT);
 
-        JsonNode preview = console.call("preview-subtree", moment("/masked", before));
+        JsonNode preview = console.preview(new UndoSelection("/masked", write.first(), new Boundary("", Long.MAX_VALUE / 2), ""));
         assertThat(preview.at("/writes/0/acl").toString()).isEqualTo("false");
         assertThat(preview.toString()).contains("digest:bob:cdrwa").doesNotContain("HASH");
-        console.call("undo", undo(preview, true));
+        console.call("undo", undo(preview));
         assertThat(client.getData("/masked", false, null)).asString(UTF_8).isEqualTo("good");
-    }
-
-    @Test
-    void undoOpensNoDataOfADeletedTenant() throws Exception {
-        ensemble.cli().ok("tenant", "gone", "--path", "/gone");
-        String before = "0x" + Long.toHexString(ensemble.status(1).appliedZxid());
-        ensemble.cli().ok("tenant", "gone", "--delete", "--delete-data", "--yes");
-
-        assertThat(console.failure("undo", undo(console.call("preview-subtree", moment("/gone", before)), false)))
-                .contains("Nothing was restored", "of tenant gone");
-        assertThat(client.exists("/gone", false)).isNull();
     }
 
     @Test
     void undoRefusesTheHistoryOfAnotherEnsemble(@TempDir Path folder) throws Exception {
         createZnode(client, "/ours", EMPTY);
-        String zxid = "0x" + Long.toHexString(client.exists("/ours", false).getCzxid());
+        client.delete("/ours", -1);
         try (var other = new InProcessEnsemble(folder, 1);
                 var mixed = new RunningConsole(ensemble.cli().start("ui", "--server", other.clientAddress(1)))) {
-            assertThat(mixed.failure("preview-subtree", moment("/ours", zxid))).contains("different ensembles");
+            assertThat(mixed.failure("preview-undo", RunningConsole.request(console.newest("/ours")))).contains("different ensembles");
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZKUtil;
@@ -124,7 +125,7 @@ final class ExampleApplication implements AutoCloseable {
         client.create("/markup/" + MARKUP + "/_c_1-lock-", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL);
     }
 
-    /** Deletes a subtree, a parent that has had 6,000 children, a subtree with a pause, and a queue that its consumer has used. */
+    /** Deletes a subtree, a parent that has had 6,000 children, and a queue that its consumer has used. Two deploys overwrite data. */
     void writeAccidents() throws KeeperException, InterruptedException {
         ZooKeeper client = connect("worker");
         for (String path : List.of("db/k1", "db/k2", "web/k1", "web/k2")) {
@@ -145,11 +146,17 @@ final class ExampleApplication implements AutoCloseable {
         cleaner.sync("/");
         ZKUtil.deleteRecursive(cleaner, "/accidents/numbered");
 
-        createZnode(client, "/paused/lock/owner", new byte[0]);
-        client.delete("/paused/lock/owner", -1);
-        cleaner.delete("/paused/lock", -1);
-        Thread.sleep(600);
-        cleaner.delete("/paused", -1);
+        createChildren(client, "/accidents/deploy", 300, "k%03d"::formatted, 4);
+        createChildren(client, "/accidents/contested", 300, "k%03d"::formatted, 4);
+        ZooKeeper script = connect("script");
+        script.sync("/");
+        for (String parent : List.of("/accidents/deploy", "/accidents/contested")) {
+            (parent.endsWith("deploy") ? script : client).multi(IntStream.range(0, 295)
+                    .mapToObj(i -> Op.setData(parent + "/k%03d".formatted(i), "bad".getBytes(UTF_8), -1))
+                    .toList());
+        }
+        script.delete("/accidents/deploy/k299", -1);
+        createZnode(script, "/accidents/deploy/new", new byte[0]);
 
         ZooKeeper consumer = connect("consumer");
         createZnode(client, "/accidents/queue", new byte[0]);

@@ -104,8 +104,25 @@ class PartialViewsTest {
                 assertThat(lock.get("waiters").findValuesAsText("path")).containsExactly(waiter);
             });
             JsonNode unreadable = sessions(console, "/hidden");
-            assertThat(unreadable.at("/locks/0/holding").toString()).isEqualTo("0");
-            assertThat(unreadable.get("unchecked").toString()).contains("/hidden");
+            assertThat(unreadable.at("/locks/0/holding").toString()).isEqualTo("1");
+            assertThat(unreadable.at("/locks/0/confirmed").toString()).isEqualTo("false");
+            assertThat(unreadable.get("denied").toString()).contains("/hidden");
+            assertThat(unreadable.get("partial").toString()).isEqualTo("false");
+        }
+    }
+
+    @Test
+    void lockKeepsItsHolderWhileTheConsoleHasNoSession() throws Exception {
+        createZnode(client, "/unasked", new byte[0]);
+        String holder = contend("/unasked/a__lock__", CreateMode.EPHEMERAL_SEQUENTIAL);
+        try (var console = new RunningConsole(ensemble.cli().start("ui", "-s", "127.0.0.1:" + FreePorts.next()))) {
+            await().atMost(InProcessEnsemble.LIMIT).untilAsserted(() -> {
+                JsonNode listed = sessions(console, "/unasked");
+                assertThat(listed.at("/locks/0/holders/0/path").asText()).isEqualTo(holder);
+                assertThat(listed.at("/locks/0/confirmed").toString()).isEqualTo("false");
+                assertThat(listed.get("unanswered").toString()).contains("/unasked");
+                assertThat(listed.get("denied")).isEmpty();
+            });
         }
     }
 
@@ -133,6 +150,8 @@ class PartialViewsTest {
             JsonNode overview = console.call("overview", Map.of("timeMs", 0));
             assertThat(overview.findValuesAsText("servesAnyway")).containsExactlyInAnyOrder("true", "true", "false");
             assertThat(overview.get("events").toString()).doesNotContain("does not respond");
+            assertThat(sessions(console, "").get("partial").toString()).isEqualTo("true");
+            assertThat(console.call("load", Map.of()).get("partial").toString()).isEqualTo("true");
         }
         assertThat(ensemble.cli()
                         .start("status", "-e", leader)

@@ -35,16 +35,15 @@ final class PausedHistory implements AutoCloseable {
     }
 
     void pause(long ms) {
-        long zxid = ensemble.status(1).appliedZxid();
+        long zxid = lastZxid();
         pauses.put(zxid, timeMs(zxid + 1) - 1 + ms);
     }
 
-    /** Returns the time of the next transaction. */
-    long nowMs() {
-        return timeMs(ensemble.status(1).appliedZxid() + 1);
+    long lastZxid() {
+        return ensemble.status(1).appliedZxid();
     }
 
-    private long timeMs(long zxid) {
+    long timeMs(long zxid) {
         Map.Entry<Long, Long> pause = pauses.lowerEntry(zxid);
         return pause.getValue() + zxid - pause.getKey();
     }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.cli.Cli;
+import dev.quorate.cli.console.HistoryCalls.Boundary;
+import dev.quorate.cli.console.HistoryCalls.UndoSelection;
 import dev.quorate.testkit.InProcessMembers;
 import java.io.IOException;
 import java.net.URI;
@@ -58,22 +60,36 @@ final class RunningConsole implements AutoCloseable {
         return line.get("result");
     }
 
-    /** Previews the undo of the newest delete or write in a subtree. */
-    JsonNode previewNewest(String path) throws IOException, InterruptedException {
+    /** Returns the selection that the page makes of a row. */
+    static UndoSelection proposal(JsonNode row) {
+        return new UndoSelection(
+                row.get("path").asText(),
+                new Boundary(row.get("firstId").asText(), row.get("firstTimeMs").asLong()),
+                new Boundary(row.get("id").asText(), row.get("timeMs").asLong()),
+                row.at("/author/session").asText());
+    }
+
+    /** Returns the selection of the newest delete or write in a subtree. */
+    UndoSelection newest(String path) throws IOException, InterruptedException {
         var kinds = List.of("DELETE", "DELETE_CHILDREN", "SET_DATA");
-        JsonNode row = call("history", Map.of("path", path, "sinceMs", 0, "before", "", "kinds", kinds, "session", ""))
-                .at("/changes/0");
-        return call(
-                "preview-undo",
-                Map.of(
-                        "id",
-                        row.get("id"),
-                        "session",
-                        row.at("/author/session"),
-                        "fromMs",
-                        row.get("firstTimeMs"),
-                        "withEarlier",
-                        false));
+        return proposal(call("history", Map.of("path", path, "sinceMs", 0, "before", "", "kinds", kinds, "session", "")).at("/changes/0"));
+    }
+
+    static Map<String, ?> request(UndoSelection selection) {
+        return Map.of("path", selection.path(), "first", selection.first(), "last", selection.last(), "session", selection.session());
+    }
+
+    JsonNode preview(UndoSelection selection) throws IOException, InterruptedException {
+        return call("preview-undo", request(selection));
+    }
+
+    JsonNode previewNewest(String path) throws IOException, InterruptedException {
+        return preview(newest(path));
+    }
+
+    /** Returns the request that confirms a preview. */
+    static Map<String, ?> undo(JsonNode preview) {
+        return Map.of("plan", preview.get("plan"), "include", List.of(), "includeAll", false, "job", preview.get("plan"));
     }
 
     /** Returns the code and the message of a call that must fail. */

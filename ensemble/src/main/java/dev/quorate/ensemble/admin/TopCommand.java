@@ -107,7 +107,9 @@ public final class TopCommand {
                                 client.getKey().address(),
                                 client.getValue().reads(),
                                 client.getValue().writes(),
-                                client.getValue().writtenBytes()))
+                                client.getValue().writtenBytes(),
+                                client.getValue().identities(),
+                                client.getValue().tenant()))
                         .toList(),
                 sample.busiestPaths(request.limit()).stream()
                         .map(path -> new TopResponse.PathLoad(

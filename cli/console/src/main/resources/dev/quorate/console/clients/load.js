@@ -1,5 +1,6 @@
 // The busiest clients and paths.
 import { el } from '../core/dom.js';
+import { address } from '../core/router.js';
 import { bytes, number } from '../logic/format.js';
 import { badge, bar, card, clientName, legend, pathLink, sessionLink, table } from '../widgets/controls.js';
 import { blank, polled } from '../widgets/states.js';
@@ -32,36 +33,57 @@ function rateCells({ reads, writes, writtenBytes }, sample) {
   ];
 }
 
-const idle = () => blank('pulse', 'No requests', 'The clients sent only pings during the last sample.');
+/** @param {boolean} partial */
+const idle = (partial) =>
+  partial
+    ? blank('alert', 'The load is unknown', 'The members that are counted had only pings, but a member is left out.')
+    : blank('pulse', 'No requests', 'The clients sent only pings during the last sample.');
 
-/** @param {Load} load */
-const clientsTable = ({ sample, clients }) =>
-  sample.clients.length === 0
-    ? idle()
-    : table(
-        [{ title: 'Client' }, { title: 'Session', width: '120px' }, ...RATE_COLUMNS],
-        sample.clients.map((each) =>
-          el(
-            'tr',
-            el(
-              'td',
-              clients[each.sessionId]?.own
-                ? badge('this console')
-                : clientName(clients[each.sessionId]?.identities ?? [], each.address, clients[each.sessionId]?.tenant),
-            ),
-            el('td', sessionLink(each.sessionId)),
-            rateCells(each, sample),
+/** @param {Load['sample']['clients'][number]} busy @param {Load} load */
+function clientRow(busy, { sample, clients, disconnected }) {
+  const { sessionId: id, member } = busy;
+  const client = clients[id];
+  const gone = disconnected.includes(id);
+  return el(
+    'tr',
+    { key: `${id} ${member} ${busy.address}` },
+    el(
+      'td',
+      client?.own
+        ? badge('this console')
+        : el(
+            '.client',
+            clientName(client?.identities ?? [], busy.address, client?.tenant),
+            !client && badge('login unknown'),
+            gone && badge('disconnected', 'plain', 'Its connection has closed, so the link shows its changes'),
           ),
-        ),
-      );
+    ),
+    el('td', gone ? el('a.mono', { href: address('history', '/', { session: id }) }, id) : sessionLink(id)),
+    rateCells(busy, sample),
+  );
+}
 
 /** @param {Load} load */
-const pathsTable = ({ sample }) => [
+const clientsTable = (load) =>
+  load.sample.clients.length === 0
+    ? idle(load.partial)
+    : [
+        table(
+          [{ title: 'Client' }, { title: 'Session', width: '120px' }, ...RATE_COLUMNS],
+          load.sample.clients.map((each) => clientRow(each, load)),
+        ),
+        load.partial && el('footer', 'A member is left out, so the load of its clients is unknown.'),
+      ];
+
+/** @param {Load} load */
+const pathsTable = ({ sample, partial }) => [
   sample.paths.length === 0
-    ? idle()
+    ? idle(partial)
     : table(
         [{ title: 'Path' }, ...RATE_COLUMNS],
-        sample.paths.map((each) => el('tr', el('td', pathLink(each.path)), rateCells(each, sample))),
+        sample.paths.map((each) =>
+          el('tr', { key: each.path }, el('td', pathLink(each.path)), rateCells(each, sample)),
+        ),
       ),
   sample.paths.length > 0 &&
     el(
@@ -71,10 +93,11 @@ const pathsTable = ({ sample }) => [
     ),
 ];
 
-/** @param {Task<Load>} load @param {VNodeChild} controls */
-export const loadCards = (load, controls) =>
+/** @param {Task<Load>} load @param {VNodeChild} controls @param {Record<string, unknown>} listeners */
+export const loadCards = (load, controls, listeners) =>
   el(
     '.columns.load',
+    listeners,
     card('Busiest clients', legend(['blue', 'Reads'], ['orange', 'Writes']), polled(load, clientsTable)),
     card('Busiest paths', controls, polled(load, pathsTable)),
   );

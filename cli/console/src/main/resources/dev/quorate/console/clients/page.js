@@ -1,5 +1,5 @@
 // The Clients page: the load of this moment, and below it the sessions, slow requests and locks.
-import { ref, watch } from '/lib/vue.js';
+import { computed, ref, watch } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { route, setQuery } from '../core/router.js';
@@ -30,7 +30,26 @@ export const clientsPage = component([], () => {
     paused,
     input: () => JSON.stringify(query()),
   });
-  const load = usePoll(INTERVAL_MS, (options) => call('load', {}, options), { paused });
+  // The rankings hold still while the keyboard is on one of their links.
+  const held = ref(false);
+  const checkFocus = () => (held.value = document.querySelector('.load a:focus-visible') !== null);
+  const loadPaused = computed(() => paused.value || held.value);
+  const load = usePoll(INTERVAL_MS, (options) => call('load', {}, options), { paused: loadPaused });
+
+  // A link sets the filter of a table that may lie below the screen.
+  const tables = ref(/** @type {HTMLElement | null} */ (null));
+  function showTables() {
+    if (!filter() || tables.value?.contains(document.activeElement)) return;
+    tables.value?.focus({ preventScroll: true });
+    tables.value?.scrollIntoView({ block: 'start' });
+  }
+  watch(route, showTables, { flush: 'post' });
+  watch(() => Boolean(sessions.result), showTables, { flush: 'post' });
+  watch(
+    () => Boolean(load.result),
+    () => tables.value === document.activeElement && tables.value?.scrollIntoView(),
+    { flush: 'post' },
+  );
   const slow = usePoll(INTERVAL_MS, (options) => call('slow', {}, options), { paused });
 
   /** @param {string} tab */
@@ -49,7 +68,7 @@ export const clientsPage = component([], () => {
 
   return () => {
     const tab = route.value.query.tab ?? 'sessions';
-    const halt = paused.value ? 'Paused' : (load.failure || isOutdated()) && 'Not current';
+    const halt = loadPaused.value ? 'Paused' : (load.failure || isOutdated()) && 'Not current';
     const remarks = new Set([sessions, load, slow].flatMap((task) => task.result?.remarks ?? []));
     return (
       missingRequirement(
@@ -62,13 +81,18 @@ export const clientsPage = component([], () => {
             'warn',
             [...remarks].map((remark) => el('p', sentence(remark))),
           ),
-        loadCards(load, [
-          el('i.dot', { class: halt ? 'warn' : 'good' }),
-          el('span.muted', halt || 'Sampled for 1 s, every 3 s'),
-          button(paused.value ? 'Resume' : 'Pause', () => (paused.value = !paused.value)),
-        ]),
+        loadCards(
+          load,
+          [
+            el('i.dot', { class: halt ? 'warn' : 'good' }),
+            el('span.muted', halt || 'Sampled for 1 s, every 3 s'),
+            button(paused.value ? 'Resume' : 'Pause', () => (paused.value = !paused.value)),
+          ],
+          { onFocusin: checkFocus, onFocusout: checkFocus, onVnodeUpdated: checkFocus },
+        ),
         el(
           'section.card',
+          { ref: tables, tabindex: -1 },
           el(
             'header.tab-row',
             choice(

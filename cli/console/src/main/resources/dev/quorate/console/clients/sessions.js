@@ -6,17 +6,22 @@ import { duration, NONE, number } from '../logic/format.js';
 import { badge, clientName, expandableRow, pager, pathLink, sessionLink, table } from '../widgets/controls.js';
 import { icon } from '../widgets/icons.js';
 import { blank, notice } from '../widgets/states.js';
+/** @import { VNodeChild } from '/lib/vue.js' */
 /** @import { Client, Contender, SessionOrder, SessionRow, Sessions } from '../core/types.js' */
 
 /** @typedef {{ page: Sessions, order: SessionOrder, onOrder: (order: SessionOrder) => unknown, onOffset: (offset: number) => unknown }} SessionsProps */
 
-/** @param {Client} client */
-const who = ({ identities, address: ip, tenant, own }) => [
-  ip === null
-    ? badge('no connection', 'warn', 'No member that responds has its connection')
-    : clientName(identities, ip, tenant),
+/** @param {Client} client @param {boolean} partial Whether a member's connections are left out. */
+const who = ({ identities, address: ip, tenant, own }, partial) => [
+  ip !== null
+    ? clientName(identities, ip, tenant)
+    : partial
+      ? badge('client unknown', 'plain', 'It may be connected to a member that is left out')
+      : badge('no connection', 'warn', 'No member has its connection'),
   own && el('span.remark', 'this console'),
 ];
+
+const MAY_BE_LEFT_OUT = 'A member is left out, so the addresses, identities and tenants of its clients are unknown.';
 
 /** @param {string} title @param {string[]} paths @param {number} total */
 const pathList = (title, paths, total) =>
@@ -38,7 +43,9 @@ const details = (row) =>
     el(
       '.columns',
       pathList('Ephemeral znodes', row.ephemeralPaths, row.ephemerals),
-      pathList('Watches', row.watchedPaths, row.watches),
+      row.client.address === null
+        ? el('div', el('h3', 'Watches'), el('p.muted', 'Unknown without its connection'))
+        : pathList('Watches', row.watchedPaths, row.watches),
     ),
     el(
       'div',
@@ -77,7 +84,7 @@ export const sessionsTable = component(
           details: () => details(row),
         },
         el('td.mono', id),
-        el('td', el('.remarked', who(row.client))),
+        el('td', el('.remarked', who(row.client, props.page.partial))),
         el('td.numeric', row.member),
         el('td.numeric', duration(row.timeoutMs)),
         el('td.numeric', { class: { faint: !row.ephemerals } }, number(row.ephemerals)),
@@ -88,6 +95,8 @@ export const sessionsTable = component(
 
     return () => {
       const { page } = props;
+      if (page.matches === 0 && page.total > 0 && page.partial)
+        return blank('alert', 'No known match', MAY_BE_LEFT_OUT);
       if (page.matches === 0) {
         return blank(
           'users',
@@ -115,35 +124,38 @@ export const sessionsTable = component(
   },
 );
 
-/** @param {Contender} contender */
-const contender = ({ path, client }) =>
+/** @param {Contender} contender @param {boolean} partial */
+const contender = ({ path, client }, partial) =>
   client
-    ? el('li', sessionLink(client.sessionId), who(client))
+    ? el('li', sessionLink(client.sessionId), who(client, partial))
     : el('li', badge('no listed session', 'warn', 'A lock that is not ephemeral outlives its session'), pathLink(path));
 
-/** @param {Contender[]} first @param {number} total @param {string} none */
-const contenders = (first, total, none) =>
+/** @param {Contender[]} first @param {number} total @param {string} none @param {boolean} partial @param {VNodeChild} [remark] */
+const contenders = (first, total, none, partial, remark) =>
   el(
     'td',
     el(
       'ul.contenders',
-      first.map(contender),
+      first.map((each) => contender(each, partial)),
+      remark && el('li', remark),
       total === 0 && el('li.muted', none),
       total > first.length && el('li.muted', `and ${number(total - first.length)} more`),
     ),
   );
 
 /** @param {Sessions} result @param {string} filter */
-export const locksTable = ({ locks, unchecked }, filter) => [
-  unchecked.length > 0 &&
+export const locksTable = ({ locks, denied, unanswered, partial }, filter) => [
+  denied.length + unanswered.length > 0 &&
     notice(
       'warn',
-      el('b', 'A semaphore of kazoo may be missing, and the first in line may hold a lock. '),
-      `The console could not check some znodes, such as ${unchecked.join(', ')}. Its login must be able to read them.`,
+      el('b', 'The holders of some kazoo locks are not confirmed, or a semaphore of kazoo may be missing. '),
+      'The first in line holds a lock, unless one that is not ephemeral precedes it. ',
+      denied.length > 0 && `The console's login may not read some znodes, such as ${denied.join(', ')}. `,
+      unanswered.length > 0 && `The console's session got no answer for some znodes, such as ${unanswered.join(', ')}.`,
     ),
   locks.length === 0
     ? filter.trim()
-      ? blank('lock', 'No lock matches', 'No lock has this path or session.')
+      ? blank('lock', 'No lock matches', partial ? MAY_BE_LEFT_OUT : 'No lock has this path or session.')
       : blank('lock', 'No locks', 'No session holds a lock of Curator or kazoo with an ephemeral znode.')
     : table(
         [
@@ -151,12 +163,12 @@ export const locksTable = ({ locks, unchecked }, filter) => [
           { title: 'Held by', width: '34%' },
           { title: 'Waiting, in order', width: '36%' },
         ],
-        locks.map(({ path, holders, holding, waiters, waiting }) =>
+        locks.map(({ path, holders, holding, confirmed, waiters, waiting }) =>
           el(
             'tr.tall',
             el('td', pathLink(path)),
-            contenders(holders, holding, 'None that is known'),
-            contenders(waiters, waiting, 'No session'),
+            contenders(holders, holding, 'None that is known', partial, !confirmed && badge('not confirmed', 'warn')),
+            contenders(waiters, waiting, 'No session', partial),
           ),
         ),
       ),

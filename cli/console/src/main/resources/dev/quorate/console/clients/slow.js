@@ -16,11 +16,15 @@ const COLUMNS = [
   { title: 'Longest wait', width: '200px' },
 ];
 
-/** @param {Slow} result @param {string} filter */
-export const matchingRequests = ({ slow }, filter) =>
-  slow.requests.filter(({ sessionId, address, identities, path }) =>
-    [sessionId, address, path, ...identities].some((text) => text.toLowerCase().includes(filter.toLowerCase())),
+/** A slow request names no tenant, so its login stands for that. @param {Slow} result @param {string} filter */
+export function matchingRequests({ slow }, filter) {
+  const wanted = filter.trim().toLowerCase();
+  return slow.requests.filter(({ sessionId, address, identities, path }) =>
+    wanted.startsWith('tenant:')
+      ? identities.some((identity) => identity.toLowerCase().replace(/^.*?:/, 'tenant:') === wanted)
+      : [sessionId, address, path, ...identities].some((text) => text.toLowerCase().includes(wanted)),
   );
+}
 
 /** @param {SlowRequest} request */
 function row(request) {
@@ -60,6 +64,9 @@ export function slowTable(result, filter) {
   const rule = thresholdMs
     ? `A request is slow if it takes ${duration(thresholdMs)} or longer (quorate.slowRequestMs).`
     : 'The members record none, because quorate.slowRequestMs is 0.';
+  if (requests.length === 0 && result.remarks.length > 0) {
+    return blank('alert', 'Unknown', 'The members that are counted have no such request, but a member is left out.');
+  }
   if (requests.length === 0) return blank('check', filter ? 'No slow request matches' : 'No slow requests', rule);
   return [
     table(COLUMNS, requests.map(row)),

@@ -66,8 +66,9 @@ export function useTask(work, stop) {
  * @param {() => string} subject Such as "The write to /a".
  * @param {(options: CallOptions, job: string) => Promise<T>} work
  * @param {boolean} [stoppable] Whether cancelling asks the server to stop, whose failure then says how far it has come.
+ * @param {(result: T) => string} [summary] For a result that may be less than a full success.
  */
-export function useWrite(subject, work, stoppable = false) {
+export function useWrite(subject, work, stoppable = false, summary) {
   let job = crypto.randomUUID();
   const uncertain = () => `${subject()} may be applied${stoppable ? ' in part' : ''}`;
   let disposed = false;
@@ -80,7 +81,8 @@ export function useWrite(subject, work, stoppable = false) {
   }
   /** @param {T} result */
   function onResult(result) {
-    if (disposed) warnings.set(job, `${subject()} is applied, although its dialog was closed`);
+    const outcome = summary ? `has ended. ${summary(result)}` : 'is applied, although its dialog was closed';
+    if (disposed) warnings.set(job, `${subject()} ${outcome}`);
     return disposed ? null : result;
   }
   /** @param {CallOptions} options */

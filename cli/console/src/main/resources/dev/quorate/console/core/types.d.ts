@@ -140,11 +140,11 @@ export type DeletePreview = { znodes: number; bytes: number; ephemerals: number;
 
 export type ChangeKind = 'CREATE' | 'SET_DATA' | 'SET_ACL' | 'DELETE' | 'DELETE_CHILDREN';
 export type Side = { value: Value | null; acl: string[] };
-export type Earlier = { path: string; znodes: number; undoZxid: string; timeMs: number; cut: boolean };
+export type Earlier = { path: string; znodes: number; timeMs: number };
 export type Change = {
   id: string;
   zxid: string;
-  undoZxid: string;
+  firstId: string;
   firstTimeMs: number;
   timeMs: number;
   author: { session: string; client: string; identities: string[] };
@@ -156,13 +156,12 @@ export type Change = {
   before: Side | null;
   after: Side | null;
   cut: boolean;
-  slow: boolean;
   earlier: Earlier | null;
-  otherSession: string | null;
 };
 export type ChangePage = { changes: Change[]; matches: number; older: string | null; logStartMs: number | null };
 export type Write = {
   path: string;
+  changedSince: boolean;
   missing: boolean;
   data: boolean;
   acl: boolean;
@@ -170,15 +169,34 @@ export type Write = {
   present: Side | null;
   lostMs: number | null;
 };
+/** The id is empty if only the time counts. */
+export type Boundary = { id: string; timeMs: number };
+/** The session is empty for all sessions. */
+export type UndoSelection = { path: string; first: Boundary; last: Boundary; session: string };
+export type Zone = 'BEFORE' | 'BETWEEN' | 'AFTER';
+/** Which of the selection's path and session a change has. */
+export type Scope = 'PATH_AND_SESSION' | 'PATH' | 'SESSION' | 'NEITHER';
+export type Entry = Boundary & { session: string; kind: ChangeKind; path: string; ephemeral: boolean; scope: Scope };
+export type Span = { changes: number; top: string; first: Entry; last: Entry };
+export type Tally = { zone: Zone; scope: Scope; all: Span; losses: Span | null };
+export type Nearby = Record<'before' | 'head' | 'tail' | 'after', Entry[]> & { omitted: number; tallies: Tally[] };
+export type LeftOutcome =
+  'CHANGED_SINCE' | 'CREATED' | 'UNREADABLE' | 'BLOCKED' | 'CHANGED_AFTER_PREVIEW' | 'NOT_REACHED' | 'UNKNOWN';
+export type Account = {
+  counts: Record<'RESTORED' | 'ALREADY_RIGHT' | 'EPHEMERAL' | LeftOutcome, number>;
+  left: Partial<Record<LeftOutcome, string[]>>;
+};
 export type UndoPreview = {
   plan: string;
-  change: Change | null;
-  justDeleted: number;
-  counts: Record<'missing' | 'changed' | 'unchanged' | 'ephemerals' | 'unreadable' | 'counterSteps', number>;
+  nearby: Nearby;
+  logStartMs: number | null;
+  account: Account;
   writes: Write[];
+  counterSteps: number;
   counters: string[];
   denied: string[];
 };
+export type UndoResult = { account: Account; failure: string | null; remarks: string[] };
 
 export type Client = { sessionId: string; address: string | null; identities: string[]; tenant: string; own: boolean };
 export type SessionOrder = 'NEWEST' | 'EPHEMERALS' | 'WATCHES' | 'QUEUED';
@@ -193,8 +211,22 @@ export type SessionRow = {
   watchedPaths: string[];
 };
 export type Contender = { path: string; client: Client | null };
-export type Lock = { path: string; holders: Contender[]; holding: number; waiters: Contender[]; waiting: number };
-export type Sessions = Page & { rows: SessionRow[]; locks: Lock[]; unchecked: string[]; remarks: string[] };
+export type Lock = {
+  path: string;
+  holders: Contender[];
+  holding: number;
+  confirmed: boolean;
+  waiters: Contender[];
+  waiting: number;
+};
+export type Sessions = Page & {
+  rows: SessionRow[];
+  locks: Lock[];
+  denied: string[];
+  unanswered: string[];
+  partial: boolean;
+  remarks: string[];
+};
 export type Counts = { reads: number; writes: number };
 export type Ranked = Counts & { writtenBytes: number };
 export type Load = {
@@ -205,6 +237,8 @@ export type Load = {
     paths: (Ranked & { path: string })[];
   };
   clients: Record<string, Client | undefined>;
+  disconnected: string[];
+  partial: boolean;
   remarks: string[];
 };
 export type SlowRequest = {
@@ -242,10 +276,6 @@ export type Calls = {
   'preview-delete': [{ path: string }, DeletePreview];
   delete: [{ path: string; newestCzxid: string; job: string }, { znodes: number }];
   stop: [{ job: string }, boolean];
-  'preview-undo': [{ id: string; session: string; fromMs: number; withEarlier: boolean }, UndoPreview];
-  'preview-subtree': [{ path: string; zxid: string; timeMs: number }, UndoPreview];
-  undo: [
-    { plan: string; overwrite: boolean; job: string },
-    { created: number; overwritten: number; remarks: string[] },
-  ];
+  'preview-undo': [UndoSelection, UndoPreview];
+  undo: [{ plan: string; include: string[]; includeAll: boolean; job: string }, UndoResult];
 };

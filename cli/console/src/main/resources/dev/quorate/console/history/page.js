@@ -26,25 +26,20 @@ import { icon } from '../widgets/icons.js';
 import { missingRequirement } from '../widgets/requirement.js';
 import { awaited, blank } from '../widgets/states.js';
 import { linesDiff, valueDiff } from '../widgets/value.js';
+import { kindBadge } from './kinds.js';
 import { undoDialog } from './undo.js';
 /** @import { Change, ChangeKind, ChangePage } from '../core/types.js' */
 
 /** @type {Record<string, ChangeKind[] | undefined>} */
 const KINDS = { deletes: ['DELETE', 'DELETE_CHILDREN'], writes: ['SET_DATA'], creates: ['CREATE'], acls: ['SET_ACL'] };
-const LABELS = /** @type {const} */ ({
-  CREATE: ['create', 'good'],
-  SET_DATA: ['set data', 'accent'],
-  SET_ACL: ['set ACL', 'warn'],
-  DELETE: ['delete', 'bad'],
-  DELETE_CHILDREN: ['delete', 'bad'],
-});
 /** @type {Record<string, string | undefined>} */
 const CAUSES = {
   expireSession: 'its session expired',
   closeSession: 'its session was closed',
   deleteContainer: 'an empty container, or an expired TTL',
 };
-const CUT = 'This delete may have begun before the period or the retained log. Its preview reads further back.';
+const CUT =
+  'This delete may have begun before the period or the retained log. Its preview shows the changes before it.';
 const NEWEST = { until: '', since: '' };
 const COLUMNS = [
   { title: '', width: '36px' },
@@ -81,7 +76,7 @@ function details(change, onUndo) {
           ),
     el(
       '.row',
-      restorable && button('Preview the undo', onUndo, { icon: 'undo' }),
+      (restorable || kind === 'CREATE') && button('Preview the undo', onUndo, { icon: 'undo' }),
       el('a.button', { href: address('history', '/', { session: author.session }) }, 'All changes by this session'),
       el('.tools.muted', `${operation} at ${new Date(change.timeMs).toISOString()}`),
     ),
@@ -132,7 +127,6 @@ export const historyPage = component([], () => {
 
   /** @param {Change} change @param {number} i */
   function row(change, i) {
-    const [label, tone] = LABELS[change.kind];
     const { identities, client, session } = change.author;
     return expandableRow(
       {
@@ -142,7 +136,7 @@ export const historyPage = component([], () => {
         details: () => details(change, () => (undoing.value = change)),
       },
       el('td', timestamp(change.timeMs)),
-      el('td', badge(label, tone)),
+      el('td', kindBadge(change.kind)),
       el(
         'td',
         el(

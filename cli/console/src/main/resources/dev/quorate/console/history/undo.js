@@ -1,156 +1,207 @@
-// The dialog that previews what a change has deleted or overwritten, or a whole subtree before it, and brings it back.
-import { ref, shallowRef, watch } from '/lib/vue.js';
+// The dialog of an undo. A row proposes a selection of changes, which the user sees, can change, and then takes back.
+import { reactive, ref, shallowRef, watch } from '/lib/vue.js';
 import { call } from '../core/api.js';
 import { component, el } from '../core/dom.js';
 import { about, announce, warnings } from '../core/store.js';
 import { useJustChanged, useTask, useWrite } from '../core/task.js';
-import { count, dateTime, duration, number, sentence, time } from '../logic/format.js';
-import { lineage } from '../logic/paths.js';
-import { checkbox, select } from '../widgets/controls.js';
+import { count, dateTime, number, sentence, time } from '../logic/format.js';
+import { commonAncestor } from '../logic/paths.js';
+import { moved, proposal, tallyOf, unselectedLosses } from '../logic/selection.js';
+import { button, checkbox } from '../widgets/controls.js';
 import { dialog } from '../widgets/dialog.js';
-import { awaited, blank, deniedNotice, failureNotice, notice, progress } from '../widgets/states.js';
+import { awaited, deniedNotice, failureNotice, notice, progress } from '../widgets/states.js';
+import { figures, leftCount, leftLists, summary } from './account.js';
+import { boundaryList, selectionFields } from './boundaries.js';
 import { writesTable } from './writes.js';
-/** @import { CallOptions } from '../core/api.js' */
-/** @import { Change, UndoPreview } from '../core/types.js' */
+/** @import { VNodeChild } from '/lib/vue.js' */
+/** @import { Change, UndoPreview, UndoResult, UndoSelection } from '../core/types.js' */
 
 /** @typedef {{ change: Change, onClose: () => void, onDone: () => void }} UndoProps */
 
-/** @type {Partial<Record<Change['kind'], string>>} */
-const PARTS = { SET_DATA: 'data', SET_ACL: 'ACL' };
+/** The preview counts the changes up to this far beyond a boundary. */
+const MARGIN_MS = 60_000;
 
 /**
- * A preview reads only as far back as its change, so the list may know more of what came before.
- * @param {Change} listed @param {Change} previewed @returns {Change}
+ * Says where the selection may lack a part of the accident.
+ * @param {Change} row @param {UndoSelection} selection @param {UndoPreview} preview @param {(next: UndoSelection) => unknown} onSelect
  */
-const merged = (listed, previewed) => ({
-  ...previewed,
-  earlier:
-    !listed.cut && (listed.earlier?.znodes ?? 0) > (previewed.earlier?.znodes ?? 0)
-      ? listed.earlier
-      : previewed.earlier,
-  otherSession: previewed.otherSession ?? listed.otherSession,
-});
-
-/** Says why the undo of a delete may restore too little, or too much. @param {Change} change @param {boolean} withEarlier */
-function doubts({ cut, slow, earlier, otherSession, firstTimeMs, timeMs }, withEarlier) {
+function omissions({ earlier }, selection, { nearby, logStartMs }, onSelect) {
+  /** @param {UndoSelection} wider @param {VNodeChild[]} text */
+  const offer = (wider, ...text) =>
+    notice(
+      'warn',
+      el(
+        '.with-action',
+        el('span', ...text),
+        button('Select them too', () => onSelect(wider)),
+      ),
+    );
+  const inside = unselectedLosses(selection, nearby, 'PATH_AND_SESSION');
+  const outside = unselectedLosses(selection, nearby, 'SESSION');
+  /** @param {number} changes */
+  const losses = (changes) =>
+    `This session made ${count(changes, 'more delete or overwrite', 'more deletes or overwrites')}`;
+  const doubt =
+    'They are not selected, and may be a part of the same accident, or ordinary work such as finished jobs.';
   return [
-    (cut || (withEarlier && earlier?.cut)) &&
-      notice(
-        'warn',
-        el('b', 'This may be only a part of the delete. '),
-        'It may have begun before the retained log. Only a backup has what was deleted then.',
+    inside && offer(inside.wider, el('b', `${losses(inside.changes)} in ${selection.path} within a minute. `), doubt),
+    outside &&
+      offer(
+        outside.wider,
+        el('b', `${losses(outside.changes)} outside ${selection.path} within a minute. `),
+        `They are not selected. Selecting them widens the path to ${outside.wider.path}.`,
       ),
-    otherSession &&
-      notice(
-        'warn',
-        el('b', `Session ${otherSession} also deleted znodes there, just before or at the same time. `),
-        'They are in rows of their own, which this undo leaves out.',
+    // The list has read further back than the preview does.
+    earlier &&
+      earlier.timeMs < selection.first.timeMs - MARGIN_MS &&
+      offer(
+        {
+          ...moved(selection, 'first', { id: '', timeMs: earlier.timeMs }),
+          path: commonAncestor(selection.path, earlier.path),
+        },
+        el('b', `This session has deleted znodes in ${earlier.path} since ${time(earlier.timeMs)}. `),
+        doubt,
       ),
-    slow &&
+    logStartMs !== null &&
       notice(
         'warn',
-        el('b', `These deletes took ${duration(timeMs - firstTimeMs)}. `),
-        'The log cannot tell a slow recursive delete from routine deletes before one, such as those of finished jobs. ',
-        'Check the times in the list. To leave out the first deletes, run ',
-        el('code', 'quorate backup --at'),
-        ' with a time after them, and restore from that backup.',
+        el('b', `The retained log starts only at ${dateTime(logStartMs)}, so the accident may have begun before it. `),
+        'Only a backup has what was changed then.',
       ),
   ];
 }
 
-/** @param {UndoPreview['counts']} counts */
-function tally({ missing, changed, unchanged, ephemerals, unreadable, counterSteps }) {
-  /** @param {number} value @param {string} label */
-  const figure = (value, label) => el('.figure', el('b', number(value)), el('span.muted', label));
-  return el(
-    '.tally',
-    figure(missing, 'missing'),
-    figure(changed, 'changed since'),
-    figure(unchanged, 'unchanged'),
-    figure(ephemerals, 'ephemeral, skipped'),
-    unreadable > 0 && figure(unreadable, 'not compared'),
-    counterSteps > 0 && figure(counterSteps, counterSteps === 1 ? 'counter step' : 'counter steps'),
-  );
-}
+/** @param {UndoResult} result */
+const resultView = ({ account, failure, remarks }) => [
+  failure && notice('bad', sentence(failure)),
+  figures(account.counts, 'restored'),
+  leftLists(account),
+  remarks.map((remark) => notice('plain', sentence(remark))),
+];
 
 export const undoDialog = component(
   ['change', 'onClose', 'onDone'],
-  (/** @type {UndoProps} */ { change: listed, onClose, onDone }) => {
-    const change = shallowRef(listed);
-    /** Empty for only what the change has deleted or overwritten. */
-    const subtree = ref('');
-    const withEarlier = ref(false);
-    const overwrite = ref(!listed.kind.startsWith('DELETE'));
+  (/** @type {UndoProps} */ { change: row, onClose, onDone }) => {
+    const proposed = proposal(row);
+    const selection = shallowRef(proposed);
+    const typing = ref(false);
+    /** The znodes that the user restores although they have changed since. Each preview starts without them. */
+    const include = reactive({ all: false, paths: /** @type {Set<string>} */ (new Set()) });
+    /** Set if the undo was no full success. */
+    const result = shallowRef(/** @type {UndoResult | null} */ (null));
 
-    /** Returns the start of the change, or of the earlier deletes if they are included. */
-    function start() {
-      const { undoZxid, firstTimeMs, cut, earlier } = change.value;
-      return withEarlier.value && earlier ? earlier : { undoZxid, timeMs: firstTimeMs, cut };
-    }
-
-    /** @param {CallOptions} options */
-    async function fetchPreview(options) {
-      const { undoZxid: zxid, timeMs, cut } = start();
-      if (subtree.value) return call('preview-subtree', { path: subtree.value, zxid, timeMs }, options);
-      const choice = { id: listed.id, session: listed.author.session, withEarlier: withEarlier.value };
-      const result = await call('preview-undo', { ...choice, fromMs: cut ? 0 : timeMs }, options);
-      if (result.change) change.value = withEarlier.value ? result.change : merged(change.value, result.change);
-      return result;
-    }
-
-    const preview = useTask(fetchPreview);
+    const preview = useTask((options) => {
+      Object.assign(include, { all: false, paths: new Set() });
+      return call('preview-undo', selection.value, options);
+    });
     const undo = useWrite(
-      () => `The undo of ${subtree.value || change.value.path}`,
-      (options, job) => call('undo', { plan: preview.result?.plan ?? '', overwrite: overwrite.value, job }, options),
+      () => `The undo in ${selection.value.path}`,
+      (options, job) => {
+        const plan = preview.result?.plan ?? '';
+        return call('undo', { plan, include: [...include.paths], includeAll: include.all, job }, options);
+      },
       true,
+      ({ account, failure }) => [summary(account), failure].filter(Boolean).join('. '),
     );
-    const justRevised = useJustChanged(() => undo.failure && preview.result);
-    watch([subtree, withEarlier], preview.restart, { immediate: true });
+    // A repeated click must neither dismiss a result nor confirm another preview.
+    const repeated = ref(false);
+    const justRevised = useJustChanged(() => result.value ?? (repeated.value && preview.result));
+    watch(selection, preview.restart, { immediate: true });
+    /** @param {UndoSelection} next */
+    const onSelect = (next) => (selection.value = next);
+
+    function previewAgain() {
+      result.value = null;
+      repeated.value = true;
+      preview.restart();
+    }
 
     async function run() {
       const done = await undo.run();
-      if (done) {
-        const restored = count(done.created + done.overwritten, 'znode');
-        announce(`Restored ${restored}`);
-        if (done.remarks.length > 0) warnings.set(listed.id, done.remarks.map(sentence).join(' '));
-        onDone();
-        onClose();
-      } else if (undo.failure) {
-        preview.restart();
-      }
+      if (!done) return undo.failure && previewAgain();
+      onDone();
+      if (done.failure || leftCount(done.account) > 0) return (result.value = done);
+      announce(summary(done.account));
+      if (done.remarks.length > 0) warnings.set(row.id, done.remarks.map(sentence).join(' '));
+      return onClose();
     }
 
-    /** @param {UndoPreview} result */
-    function effects({ counts, writes, counters, denied, justDeleted }) {
-      const { missing, changed, unchanged, unreadable, counterSteps } = counts;
-      const notCompared = deniedNotice(
-        `${count(unreadable, 'znode')} could not be compared, and may be missing or changed.`,
-        denied,
-      );
-      if (unreadable > 0 && missing + changed + unchanged === 0) return notCompared;
-      const parts = (!subtree.value && PARTS[listed.kind]) || 'data and ACL';
+    /** @param {UndoPreview} shown */
+    const includedCount = ({ account }) => (include.all ? account.counts.CHANGED_SINCE : include.paths.size);
+
+    /** @param {UndoPreview} shown */
+    function writes(shown) {
+      const { RESTORED: planned, CHANGED_SINCE: changed } = shown.account.counts;
+      const listed = shown.writes.filter((write) => write.changedSince).map((write) => write.path);
+      /** @param {string} path @param {boolean} included */
+      function onInclude(path, included) {
+        if (include.all) Object.assign(include, { all: false, paths: new Set(listed) });
+        include.paths[included ? 'add' : 'delete'](path);
+      }
       return [
-        doubts(change.value, withEarlier.value),
-        justDeleted > 0 &&
+        changed > 0 &&
           notice(
             'warn',
-            el('b', `This state lacks what was deleted there in the minute before: ${count(justDeleted, 'znode')}. `),
-            'If that was the start of a recursive delete, undo its own row.',
+            el('b', `${count(changed, 'znode')} changed again outside the selection. `),
+            'The undo leaves such a znode alone, unless you include it. The list starts with them.',
+            checkbox(
+              changed === 1
+                ? 'Include it, and lose that change'
+                : `Include all ${number(changed)}, and lose those changes`,
+              includedCount(shown) === changed,
+              (all) => Object.assign(include, { all, paths: new Set() }),
+            ),
           ),
-        notCompared,
-        tally(counts),
-        writes.length > 0
-          ? writesTable({ writes, overwrite: overwrite.value })
-          : unreadable + counterSteps === 0 &&
-            blank('check', 'Nothing to bring back', 'These znodes already have this state.'),
-        missing + changed > writes.length && el('p.muted', `The list has the first ${number(writes.length)} znodes.`),
-        changed > 0 &&
-          checkbox(
-            `Give the ${count(changed, 'changed znode')} the earlier ${parts}`,
-            overwrite.value,
-            (next) => (overwrite.value = next),
+        shown.writes.length > 0 &&
+          writesTable({
+            writes: shown.writes,
+            isIncluded: (path) => include.all || include.paths.has(path),
+            onInclude,
+          }),
+        planned + changed > shown.writes.length &&
+          el('p.muted', `The list has ${number(shown.writes.length)} of these ${count(planned + changed, 'znode')}.`),
+      ];
+    }
+
+    /** @param {UndoPreview} shown */
+    function previewView(shown) {
+      const { account, nearby, counterSteps } = shown;
+      const { counts } = account;
+      const changes = tallyOf(nearby, 'BETWEEN', 'PATH_AND_SESSION')?.all.changes ?? 0;
+      const included = includedCount(shown);
+      const idle = counts.RESTORED + leftCount(account) + counterSteps === 0;
+      return [
+        omissions(row, selection.value, shown, onSelect),
+        selection.value === proposed &&
+          changes > row.znodes &&
+          notice(
+            'warn',
+            el('b', `The row has ${count(row.znodes, 'change')}. `),
+            `The selection also has the ${number(changes - row.znodes)} that its session made between them.`,
           ),
-        counters.map((remark) => notice('plain', sentence(remark))),
+        figures(
+          { ...counts, RESTORED: counts.RESTORED + included, CHANGED_SINCE: counts.CHANGED_SINCE - included },
+          'to restore',
+          counterSteps,
+        ),
+        el('h3', 'Selected changes'),
+        boundaryList({ nearby, selection: selection.value, onSelect }),
+        el('h3', 'Each znode returns to its state before its first selected change'),
+        deniedNotice(
+          `${count(counts.UNREADABLE, 'znode')} could not be compared, and may be missing or changed.`,
+          shown.denied,
+        ),
+        idle &&
+          notice(
+            'plain',
+            el('b', 'Nothing to bring back. '),
+            counts.ALREADY_RIGHT > 0
+              ? 'The selected znodes already have that state.'
+              : 'No persistent znode is selected.',
+          ),
+        writes(shown),
+        leftLists(account, ['CHANGED_SINCE']),
+        shown.counters.map((remark) => notice('plain', sentence(remark))),
         el('p.muted', 'The undo deletes nothing. Restored znodes get new zxids and versions, and fire watches.'),
         !about.value?.allowWrites &&
           notice(
@@ -162,49 +213,50 @@ export const undoDialog = component(
       ];
     }
 
-    function choices() {
-      const { path, kind, earlier } = change.value;
-      /** @type {[string, string][]} */
-      const subtrees = lineage(path).map((each) => [each, `All of ${each}, as it was before`]);
-      return el(
-        'fieldset.stack',
-        { disabled: undo.running },
-        el(
-          'label.row',
-          'Restore',
-          select(
-            'Restore',
-            [['', `What this change ${kind.startsWith('DELETE') ? 'deleted' : 'overwrote'}`], ...subtrees.reverse()],
-            subtree.value,
-            (next) => (subtree.value = next),
-          ),
-          subtree.value && el('span.muted', `as of zxid ${start().undoZxid}`),
-        ),
-        earlier &&
-          notice(
-            'warn',
-            el('b', `This session deleted ${count(earlier.znodes, 'more znode')} in ${earlier.path} earlier, `),
-            `since ${time(earlier.timeMs)}. They may be the start of the same recursive delete, or ordinary work.`,
-            checkbox('Include the earlier deletes', withEarlier.value, (next) => (withEarlier.value = next)),
-          ),
+    /** @param {UndoResult} done */
+    function resultDialog(done) {
+      const left = leftCount(done.account);
+      const state =
+        left > 0 ? `${count(left, 'znode')} ${left === 1 ? 'is' : 'are'} not as before` : 'a step has failed';
+      const title = `The undo in ${selection.value.path} is incomplete: ${done.account.counts.UNKNOWN > 0 ? 'its outcome is unknown' : state}`;
+      const again = button('Preview again', previewAgain, { icon: 'refresh', disabled: justRevised.value });
+      return dialog(
+        { title, onClose, wide: true },
+        el('.stack', { role: 'status' }, resultView(done)),
+        el('div', again),
       );
     }
 
     return () => {
-      const title = `Undo the change of ${change.value.path} that began at ${dateTime(start().timeMs)}`;
-      const counts = preview.result?.counts;
-      const znodes = counts ? counts.missing + (overwrite.value ? counts.changed : 0) : 0;
+      if (result.value) return resultDialog(result.value);
+      const shown = preview.result;
+      const znodes = shown ? shown.account.counts.RESTORED + includedCount(shown) : 0;
       const action = {
-        label: znodes ? `Restore ${count(znodes, 'znode')}` : counts?.counterSteps ? 'Advance the counters' : 'Restore',
+        label: znodes ? `Restore ${count(znodes, 'znode')}` : shown?.counterSteps ? 'Advance the counters' : 'Restore',
         run,
-        danger: overwrite.value,
-        revised: Boolean(undo.failure),
-        disabled: !(znodes || counts?.counterSteps) || justRevised.value || !about.value?.allowWrites,
+        danger: Boolean(
+          shown && (includedCount(shown) > 0 || shown.writes.some((write) => !write.missing && !write.changedSince)),
+        ),
+        revised: repeated.value,
+        disabled: !(znodes || shown?.counterSteps) || typing.value || justRevised.value || !about.value?.allowWrites,
       };
       return dialog(
-        { title, onClose, writing: undo.running, stop: undo.cancel, action },
-        choices(),
-        undo.running ? progress(undo) : [failureNotice(undo.failure), awaited(preview, effects)],
+        {
+          title: `Undo changes in ${selection.value.path}`,
+          onClose,
+          wide: true,
+          writing: undo.running,
+          stop: undo.cancel,
+          action,
+        },
+        selectionFields({
+          row,
+          selection: selection.value,
+          onSelect,
+          onTyping: (next) => (typing.value = next),
+          disabled: undo.running,
+        }),
+        undo.running ? progress(undo) : [failureNotice(undo.failure), awaited(preview, previewView)],
       );
     };
   },

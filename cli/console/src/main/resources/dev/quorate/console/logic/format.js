@@ -43,6 +43,23 @@ export const clock = (timeMs) => new Date(timeMs).toTimeString().slice(0, 8);
 /** Returns the local date and time. @param {number} timeMs */
 export const dateTime = (timeMs) => `${new Date(timeMs).toLocaleDateString('sv-SE')} ${clock(timeMs)}`;
 
+/** @param {number} timeMs */
+export const milliseconds = (timeMs) => `.${String(timeMs % 1000).padStart(3, '0')}`;
+
+/**
+ * Reads a local time with optional milliseconds. Returns null for anything else.
+ * @param {string} text @param {number} dayMs Gives the date if the text has none.
+ * @param {boolean} roundUp Whether omitted digits stand for the end of that minute or second.
+ */
+export function parseTime(text, dayMs, roundUp) {
+  const match = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?):(\d\d)(?::(\d\d)(?:\.(\d{1,3}))?)?$/.exec(text.trim());
+  if (!match) return null;
+  const [, day = dateTime(dayMs).slice(0, 10), hour = '', minute, second = roundUp ? '59' : '00', part = ''] = match;
+  const local = `${day} ${hour.padStart(2, '0')}:${minute}:${second}`;
+  const timeMs = new Date(`${local.replace(' ', 'T')}.${part.padEnd(3, roundUp ? '9' : '0')}`).getTime();
+  return timeMs >= 0 && dateTime(timeMs) === local ? timeMs : null;
+}
+
 /** Returns the local time, with the date unless it is today. @param {number} timeMs */
 export const time = (timeMs) =>
   new Date(timeMs).toDateString() === new Date().toDateString() ? clock(timeMs) : dateTime(timeMs);

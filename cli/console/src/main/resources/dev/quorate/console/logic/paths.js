@@ -16,6 +16,16 @@ export function lineage(path) {
   return paths;
 }
 
+/** Returns the top of the smallest subtree that has both paths. @param {string} one @param {string} other */
+export function commonAncestor(one, other) {
+  const above = lineage(other);
+  return (
+    lineage(one)
+      .filter((path) => above.includes(path))
+      .at(-1) ?? '/'
+  );
+}
+
 /** Adds the leading slash, and drops the empty segments, of a typed path. @param {string} text */
 export const normalize = (text) => '/' + text.split('/').filter(Boolean).join('/');
 

@@ -35,7 +35,7 @@ const row = (tenant, findings) =>
       el('i.dot', { class: tone(findings, 'good') }),
       el(
         'a.member-id',
-        { href: address('clients', '/', { filter: tenant.name }), title: 'Show its sessions' },
+        { href: address('clients', '/', { filter: `tenant:${tenant.name}` }), title: 'Show its sessions' },
         tenant.name,
       ),
     ),

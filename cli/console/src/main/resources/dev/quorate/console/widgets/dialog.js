@@ -10,6 +10,7 @@ import { button, form } from './controls.js';
  * @property {string} title
  * @property {() => unknown} onClose
  * @property {boolean} [narrow]
+ * @property {boolean} [wide]
  * @property {boolean} [edited] Whether Escape and the browser's Back must ask before they discard the user's input.
  * @property {boolean} [writing] Whether the action is running.
  * @property {() => void} [stop] While the action runs, Escape calls this and closes nothing.
@@ -59,10 +60,10 @@ const element = (node) => /** @type {HTMLDialogElement} */ (node.el);
 
 /** @param {DialogOptions} options @param {VNodeChild[]} body */
 export function dialog(options, ...body) {
-  const { title, onClose, narrow, writing, stop, action } = options;
+  const { title, onClose, narrow, wide, writing, stop, action } = options;
   const attributes = {
     'aria-label': title,
-    class: { narrow },
+    class: { narrow, wide },
     onClose,
     onCancel: (/** @type {Event} */ event) => mayClose() || event.preventDefault(),
     onInput: () => (askingToDiscard.value = false),

@@ -86,7 +86,11 @@ public record ChangePage(
                 newest.add(change);
             }
         });
-        String clusterId = reader.replay(admin, feedback, filter.sinceMs()).clusterId();
+        // After an early end, what is still open lies after this page.
+        if (reader.replay(admin, feedback, filter.sinceMs())) {
+            reader.finish();
+        }
+        String clusterId = reader.tree().clusterId();
         return new Series(clusterId, newest.pages(reader.logStartMs() > filter.sinceMs() ? reader.logStartMs() : null));
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.cli.backup.changes;
 import dev.quorate.cli.backup.changes.ZnodeChange.Kind;
 import dev.quorate.cli.znode.ZnodePath;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.offline.LoggedTxn;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Finds the changes of a period that touch a subtree, in no particular order. It folds before it filters, so it passes
  * on a whole recursive delete, also if only a part of that lies in the subtree or in the period.
  */
-public final class ChangeReader extends FoldingListener {
-    private static final Position END = new Position(Long.MAX_VALUE, 0);
-
+public final class ChangeReader extends OperationListener {
     /** The check for open deletes visits them all. */
     private static final int CHECK_INTERVAL = 1024;
 
+    private final DeleteGrouper grouper = new DeleteGrouper(this::onFold);
     private final String top;
     private final long sinceMs;
     private final Set<Kind> kinds;
@@ -32,18 +32,18 @@ public final class ChangeReader extends FoldingListener {
 
     /** @param before leaves out the change at this position, and later ones */
     ChangeReader(String top, long sinceMs, Set<Kind> kinds, @Nullable Position before, Consumer<ZnodeChange> sink) {
-        super(Math.max(0, sinceMs - DeleteFolder.MAX_PAUSE_MS), true, false);
+        super(Math.max(0, sinceMs - DeleteGrouper.MAX_PAUSE_MS));
         this.top = top;
         this.sinceMs = sinceMs;
         this.kinds = kinds;
         this.listsWrites = !Set.of(Kind.DELETE, Kind.DELETE_CHILDREN).containsAll(kinds);
-        this.before = before == null ? END : before;
+        this.before = before == null ? Position.END : before;
         this.sink = sink;
     }
 
     /** Passes on the deletes at the end of the log. */
     public void finish() {
-        folder.finish();
+        grouper.finish();
     }
 
     /** Returns the last create in the subtree before the period's first delete there, or 0. */
@@ -62,7 +62,26 @@ public final class ChangeReader extends FoldingListener {
     }
 
     @Override
+    void onLogStart(long zxid, long timeMs) {
+        if (zxid != 0 && timeMs >= fromMs) {
+            grouper.onGap(timeMs);
+        } else if (fromMs > 0) {
+            grouper.onGap(fromMs - 1);
+        }
+    }
+
+    @Override
+    void readOperations(LoggedTxn logged) {
+        grouper.onTxn(logged);
+        super.readOperations(logged);
+        grouper.afterTxn(logged);
+    }
+
+    @Override
     void onOperation(Operation operation) {
+        if (operation.kind() == Kind.CREATE) {
+            grouper.onCreate(operation.path());
+        }
         boolean inSubtree = ZnodePath.contains(top, operation.path());
         if (inSubtree && operation.kind() == Kind.DELETE && operation.timeMs() >= sinceMs) {
             lastDeleteZxid = operation.position().zxid();
@@ -70,14 +89,13 @@ public final class ChangeReader extends FoldingListener {
             lastCreateZxid = operation.position().zxid();
         }
         if (operation.kind() == Kind.DELETE) {
-            folder.onDelete(operation, inSubtree, null);
+            grouper.onDelete(operation, inSubtree);
         } else if (inSubtree && matches(operation, operation.kind())) {
             sink.accept(ZnodeChange.of(operation));
         }
     }
 
-    @Override
-    void onFold(DeleteFolder.Fold fold) {
+    private void onFold(DeleteGrouper.Fold fold) {
         // A racing producer may have ended the part of a recursive delete that has the subtree.
         boolean touches = fold.own().selected() || fold.ended().selected();
         if (touches && matches(fold.last(), fold.kind())) {
@@ -92,9 +110,10 @@ public final class ChangeReader extends FoldingListener {
     }
 
     @Override
-    boolean isCompleteAfter(long zxid) {
+    boolean isCompleteAfter(LoggedTxn logged) {
+        long zxid = logged.zxid();
         return zxid >= before.zxid()
                 && (zxid - before.zxid()) % CHECK_INTERVAL == 0
-                && !folder.hasOpenDeletesUntil(before.zxid());
+                && !grouper.hasOpenDeletesUntil(before.zxid());
     }
 }

@@ -1,45 +1,20 @@
 package dev.quorate.cli.backup.changes;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 /**
- * A set of one session's deletes. Joining two takes constant time.
+ * A set of one session's deletes.
  *
  * @param persistent how many of the {@code znodes} were not ephemeral
+ * @param first the position of the first delete
  * @param undoZxid the transaction before the first delete
  * @param selected whether the reader has looked for one of them
  * @param otherSession another session that was deleting below them at the time, or 0
- * @param values null unless the reader keeps them
  */
-record Deletes(
-        long znodes,
-        long persistent,
-        long undoZxid,
-        long firstMs,
-        boolean selected,
-        long otherSession,
-        @Nullable Values values) {
-    static final Deletes NONE = new Deletes(0, 0, Long.MAX_VALUE, Long.MAX_VALUE, false, 0, null);
+record Deletes(long znodes, long persistent, Position first, long undoZxid, long firstMs, boolean selected, long otherSession) {
+    static final Deletes NONE = new Deletes(0, 0, Position.END, Long.MAX_VALUE, Long.MAX_VALUE, false, 0);
 
-    /** A binary tree, with the values in its leaves. */
-    sealed interface Values {}
-
-    private record Leaf(Position position, LostZnode znode) implements Values {}
-
-    private record Pair(Values left, Values right) implements Values {}
-
-    static Deletes of(Operation delete, boolean selected, @Nullable LostZnode value) {
+    static Deletes of(Operation delete, boolean selected) {
         return new Deletes(
-                1,
-                delete.isEphemeral() ? 0 : 1,
-                delete.logged().previousZxid(),
-                delete.timeMs(),
-                selected,
-                0,
-                value == null ? null : new Leaf(delete.position(), value));
+                1, delete.isEphemeral() ? 0 : 1, delete.position(), delete.logged().previousZxid(), delete.timeMs(), selected, 0);
     }
 
     Deletes plus(Deletes other) {
@@ -49,44 +24,20 @@ record Deletes(
         return new Deletes(
                 znodes + other.znodes,
                 persistent + other.persistent,
+                first.compareTo(other.first) < 0 ? first : other.first,
                 Math.min(undoZxid, other.undoZxid),
                 Math.min(firstMs, other.firstMs),
                 selected || other.selected,
-                otherSession == 0 ? other.otherSession : otherSession,
-                values == null || other.values == null ? null : new Pair(values, other.values));
-    }
-
-    Deletes withoutValues() {
-        return values == null ? this : new Deletes(znodes, persistent, undoZxid, firstMs, selected, otherSession, null);
+                otherSession == 0 ? other.otherSession : otherSession);
     }
 
     Deletes beside(long session) {
-        return new Deletes(znodes, persistent, undoZxid, firstMs, selected, session, values);
+        return new Deletes(znodes, persistent, first, undoZxid, firstMs, selected, session);
     }
 
     /** Takes a part of these deletes, and leaves it out of the counts only. */
     Deletes countedWithout(Deletes part) {
         long rest = persistent - part.persistent;
-        return rest <= 0 ? NONE : new Deletes(rest, rest, undoZxid, firstMs, selected, otherSession, values);
-    }
-
-    /** Returns the kept values in the order of their deletes. */
-    List<LostZnode> list() {
-        var leaves = new ArrayList<Leaf>();
-        var unvisited = new ArrayDeque<Values>();
-        if (values != null) {
-            unvisited.push(values);
-        }
-        while (!unvisited.isEmpty()) {
-            switch (unvisited.pop()) {
-                case Leaf leaf -> leaves.add(leaf);
-                case Pair(Values left, Values right) -> {
-                    unvisited.push(right);
-                    unvisited.push(left);
-                }
-            }
-        }
-        leaves.sort((one, other) -> one.position().compareTo(other.position()));
-        return leaves.stream().map(Leaf::znode).toList();
+        return rest <= 0 ? NONE : new Deletes(rest, rest, first, undoZxid, firstMs, selected, otherSession);
     }
 }

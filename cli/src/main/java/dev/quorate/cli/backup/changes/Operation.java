@@ -25,6 +25,7 @@ record Operation(
     }
 
     boolean isEphemeral() {
-        return before != null && before.ephemeralOwner() != 0;
+        ZnodeState state = before == null ? after : before;
+        return state != null && state.ephemeralOwner() != 0;
     }
 }

@@ -9,6 +9,8 @@ import dev.quorate.cli.terminal.Units;
  * @param index counts the changes of the transaction from 0
  */
 public record Position(long zxid, int index) implements Comparable<Position> {
+    static final Position END = new Position(Long.MAX_VALUE, 0);
+
     /** Reads what {@link #toString} returns. */
     public static Position parse(String text) {
         if (!text.matches("0x[0-7]?\\p{XDigit}{1,15}-\\d{1,9}")) {

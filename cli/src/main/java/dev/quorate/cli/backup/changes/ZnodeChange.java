@@ -1,6 +1,6 @@
 package dev.quorate.cli.backup.changes;
 
-import dev.quorate.cli.backup.changes.DeleteFolder.Fold;
+import dev.quorate.cli.backup.changes.DeleteGrouper.Fold;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.cli.znode.AclText;
 import dev.quorate.ensemble.offline.LoggedTxn;
@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A change that took effect: on one znode, or as several deletes that belong together.
  *
  * @param position that of the change, or of its last delete; likewise {@code timeMs}
+ * @param first that of the change, or of its first delete; likewise {@code firstTimeMs}
  * @param undoZxid the transaction before the change, or before its first delete
  * @param operation as {@code inspect --log} names it
  * @param znodes the number of znodes that changed
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ZnodeChange(
         Position position,
+        Position first,
         long undoZxid,
         long firstTimeMs,
         long timeMs,
@@ -102,6 +104,7 @@ public record ZnodeChange(
     static ZnodeChange of(Operation write) {
         return new ZnodeChange(
                 write.position(),
+                write.position(),
                 write.logged().previousZxid(),
                 write.timeMs(),
                 write.timeMs(),
@@ -125,6 +128,7 @@ public record ZnodeChange(
         Deletes both = own.plus(earlier);
         return new ZnodeChange(
                 last.position(),
+                own.first(),
                 own.undoZxid(),
                 own.firstMs(),
                 last.timeMs(),

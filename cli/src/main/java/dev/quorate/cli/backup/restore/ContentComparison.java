@@ -11,7 +11,6 @@ import org.apache.zookeeper.data.Stat;
 
 /**
  * Finds out whether live znodes have the data and the ACL of earlier ones. It reads only what their stats leave open.
- * What is deleted after its stat was read counts as equal.
  */
 final class ContentComparison {
     private final ZooKeeper client;
@@ -25,7 +24,9 @@ final class ContentComparison {
         OTHER_DATA,
         OTHER_ACL,
         OTHER_DATA_AND_ACL,
-        UNREADABLE;
+        UNREADABLE,
+        /** It was deleted after its stat was read. */
+        GONE;
 
         boolean hasOtherData() {
             return this == OTHER_DATA || this == OTHER_DATA_AND_ACL;
@@ -58,7 +59,7 @@ final class ContentComparison {
         } else {
             values.add(Kind.DATA, path, live.getDataLength(), result -> {
                 if (Pipeline.isGone(result.code())) {
-                    handler.accept(Outcome.EQUAL);
+                    handler.accept(Outcome.GONE);
                 } else if (Pipeline.isDenied(result.code())) {
                     handler.accept(Outcome.UNREADABLE);
                 } else {
@@ -90,7 +91,7 @@ final class ContentComparison {
                 null,
                 (code, same, context, acl, stat) -> done.accept(() -> {
                     if (Pipeline.isGone(code)) {
-                        handler.accept(Outcome.EQUAL);
+                        handler.accept(Outcome.GONE);
                     } else if (Pipeline.isDenied(code)) {
                         handler.accept(Outcome.UNREADABLE);
                     } else {

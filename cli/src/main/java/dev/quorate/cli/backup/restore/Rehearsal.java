@@ -26,21 +26,27 @@ final class Rehearsal {
     private static final byte[] NO_DATA = {};
 
     private final ZooKeeper client;
+    private final boolean skipsChanged;
     private final BatchedWrites writes;
     private final Pipeline acls = new Pipeline();
 
     /** Znodes of the same shape are refused alike, wherever they are. */
     private record Shape(List<Acl> acl, CreateMode mode, boolean hasChildren) {}
 
-    private Rehearsal(ZooKeeper client) {
+    private Rehearsal(ZooKeeper client, boolean skipsChanged) {
+        this.skipsChanged = skipsChanged;
         this.client = client;
         this.writes = BatchedWrites.rehearsing(client);
     }
 
-    /** Throws the first refusal. For a denial, its path is that of the znode whose ACL denies the write. */
-    static void run(List<Creation> creations, List<Overwrite> overwrites, ZooKeeper client)
+    /**
+     * Throws the first refusal. For a denial, its path is that of the znode whose ACL denies the write.
+     *
+     * @param skipsChanged whether the restore skips a znode that a client has changed, so that this is no refusal
+     */
+    static void run(List<Creation> creations, List<Overwrite> overwrites, ZooKeeper client, boolean skipsChanged)
             throws KeeperException, InterruptedException {
-        var rehearsal = new Rehearsal(client);
+        var rehearsal = new Rehearsal(client, skipsChanged);
         rehearsal.tryEachKind(creations);
         for (Overwrite overwrite : overwrites) {
             rehearsal.tryOverwrite(overwrite);
@@ -111,7 +117,7 @@ final class Rehearsal {
         @Override
         public void onResult(int code) throws KeeperException {
             // If a client has just created it, the restore keeps it.
-            if (code != Code.OK.intValue() && code != Code.NODEEXISTS.intValue()) {
+            if (isRefusal(code) && code != Code.NODEEXISTS.intValue()) {
                 boolean byLiveParent = (Pipeline.isDenied(code) || code == Code.NONODE.intValue()) && failedOp == 0;
                 Pipeline.check(
                         code,
@@ -126,19 +132,35 @@ final class Rehearsal {
         PlacedZnode znode = overwrite.znode();
         String path = znode.path();
         if (overwrite.data()) {
-            writes.add(new SetData(client, path));
+            writes.add(new SetData(path));
         }
         if (overwrite.acl()) {
             acls.send(done -> client.setACL(
                     path,
                     znode.acl(),
                     BatchedWrites.WRONG_VERSION,
-                    (code, same, context, stat) -> done.accept(() -> Pipeline.check(unlessBadVersion(code), path)),
+                    (code, same, context, stat) -> done.accept(() -> check(unlessBadVersion(code), path)),
                     null));
         }
     }
 
-    private record SetData(ZooKeeper client, String path) implements BatchedWrites.Write {
+    private boolean isRefusal(int code) {
+        return code != Code.OK.intValue() && !(skipsChanged && SubtreeRestore.isConflict(code));
+    }
+
+    private void check(int code, String path) throws KeeperException {
+        if (isRefusal(code)) {
+            Pipeline.check(code, path);
+        }
+    }
+
+    private final class SetData implements BatchedWrites.Write {
+        private final String path;
+
+        SetData(String path) {
+            this.path = path;
+        }
+
         @Override
         public List<Op> ops() {
             return List.of(Op.setData(path, NO_DATA, -1));
@@ -161,7 +183,7 @@ final class Rehearsal {
 
         @Override
         public void onResult(int code) throws KeeperException {
-            Pipeline.check(code, path);
+            check(code, path);
         }
     }
 

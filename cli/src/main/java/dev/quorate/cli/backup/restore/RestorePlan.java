@@ -6,8 +6,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that bring an earlier subtree back, from a comparison with the live tree. A preview shows the same plan
- * that {@link SubtreeRestore} then executes. It does not refer to the earlier tree, which can thus leave the heap.
+ * The writes that bring an earlier subtree back, from a comparison with the live tree. It does not refer to the earlier
+ * tree, which can thus leave the heap.
  */
 final class RestorePlan {
     static final String SYSTEM_PATH = "/zookeeper";

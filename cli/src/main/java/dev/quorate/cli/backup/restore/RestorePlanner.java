@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.cli.backup.restore.ContentComparison.Outcome;
 import dev.quorate.cli.backup.restore.RestorePlan.Creation;
 import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
@@ -27,7 +28,7 @@ final class RestorePlanner {
     private static final int MIN_ROUND = 4000;
 
     private final RestorePlan plan = new RestorePlan();
-    private final PastTree tree;
+    private final OfflineTree tree;
     private final ZooKeeper client;
     private final boolean overwrite;
     private final Progress progress;
@@ -58,7 +59,7 @@ final class RestorePlanner {
         }
     }
 
-    private RestorePlanner(PastTree tree, ZooKeeper client, boolean overwrite, Progress progress) {
+    private RestorePlanner(OfflineTree tree, ZooKeeper client, boolean overwrite, Progress progress) {
         this.tree = tree;
         this.client = client;
         this.overwrite = overwrite;
@@ -75,7 +76,7 @@ final class RestorePlanner {
      * @param overwrite whether existing znodes get the backup's data and ACL
      */
     static RestorePlan plan(
-            PastTree tree, ZooKeeper client, String from, String to, boolean overwrite, Progress progress)
+            OfflineTree tree, ZooKeeper client, String from, String to, boolean overwrite, Progress progress)
             throws KeeperException, InterruptedException {
         SnapshotRecord.Znode top = tree.find(from);
         if (top == null) {
@@ -180,30 +181,27 @@ final class RestorePlanner {
         if (!visit.childrenAreInRound) {
             children.forEach(child -> nextRound.add(new Visit(child, null)));
         }
-        boolean isRestored = tree.restoresData(znode.znode()) || tree.restoresAcl(znode.znode());
         if (Pipeline.isDenied(result.code())) {
-            if (isRestored) {
-                denied.add(znode);
-                onCompared(znode, path, new Stat(), Outcome.UNREADABLE);
-            }
+            denied.add(znode);
+            onCompared(znode, path, new Stat(), Outcome.UNREADABLE);
             return;
         }
         Pipeline.check(result.code(), path);
         Stat live = Objects.requireNonNull(result.stat());
         boolean isEphemeral = live.getEphemeralOwner() != 0; // it belongs to a live session, and is left alone
         if (!isEphemeral) {
-            plan.counters.add(znode, children, live);
+            plan.counters.add(znode, children, live, false);
         }
-        if (isRestored && overwrite && !isEphemeral) {
+        if (overwrite && !isEphemeral) {
             contents.add(znode, path, live, outcome -> onCompared(znode, path, live, outcome));
-        } else if (isRestored) {
+        } else {
             onCompared(znode, path, live, Outcome.EQUAL);
         }
     }
 
     private void onCompared(PlacedZnode znode, String path, Stat live, Outcome outcome) {
-        boolean data = outcome.hasOtherData() && tree.restoresData(znode.znode());
-        boolean acl = outcome.hasOtherAcl() && tree.restoresAcl(znode.znode());
+        boolean data = outcome.hasOtherData();
+        boolean acl = outcome.hasOtherAcl();
         if (data || acl) {
             plan.overwrites.add(new Overwrite(znode, data, acl, live));
         } else if (outcome == Outcome.UNREADABLE) {
@@ -237,7 +235,7 @@ final class RestorePlanner {
                 top,
                 !children.isEmpty()
                         && children.stream().anyMatch(child -> child.state().ephemeralOwner() == 0)));
-        plan.counters.add(znode, children, null);
+        plan.counters.add(znode, children, null, false);
         children.forEach(child -> addMissing(child, top));
     }
 

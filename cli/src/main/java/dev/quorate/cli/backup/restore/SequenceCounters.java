@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.cli.connect.MultiReadClient;
 import dev.quorate.cli.connect.MultiReadClient.Kind;
 import dev.quorate.cli.connect.MultiReadClient.Result;
@@ -97,8 +98,9 @@ final class SequenceCounters {
      * Adds a znode of the subtree. One that exists may have been recreated by a run that did not finish.
      *
      * @param live null if it is missing
+     * @param optional whether it stays behind silently if the session may not write there
      */
-    void add(PlacedZnode znode, List<PlacedZnode> children, @Nullable Stat live) {
+    void add(PlacedZnode znode, List<PlacedZnode> children, @Nullable Stat live, boolean optional) {
         if (wanted(znode) <= (live == null ? 0 : counter(live))) {
             return;
         }
@@ -113,13 +115,13 @@ final class SequenceCounters {
                             .count()
                     : counter(live);
             if (wanted(znode) > reached) {
-                parents.put(znode.path(), new Parent(znode, kind, false, wanted(znode) - reached));
+                parents.put(znode.path(), new Parent(znode, kind, optional, wanted(znode) - reached));
             }
         }
     }
 
     /** Adds an ancestor of the subtree. One that exists may be outside of what the session may write. */
-    void addAncestor(PlacedZnode znode, PastTree tree, @Nullable Stat live) {
+    void addAncestor(PlacedZnode znode, OfflineTree tree, @Nullable Stat live) {
         long steps = wanted(znode) - (live == null ? 1 : counter(live));
         if (steps > 0 && !znode.state().container()) {
             Children kind = classify(znode, tree.children(znode.znode()));
@@ -156,12 +158,9 @@ final class SequenceCounters {
         return Integer.toUnsignedLong(parent.state().createdChildren());
     }
 
+    /** The cversion counts creates and deletes, and the number of children is their difference. */
     private static long counter(Stat parent) {
         return (Integer.toUnsignedLong(parent.getCversion()) + parent.getNumChildren()) / 2;
-    }
-
-    void clear() {
-        parents.clear();
     }
 
     private Stream<Parent> advanced() {

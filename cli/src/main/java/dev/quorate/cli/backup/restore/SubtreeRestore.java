@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.cli.backup.restore.RestorePlan.Creation;
 import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
 import dev.quorate.cli.backup.restore.SequenceCounters.Behind;
@@ -15,6 +16,8 @@ import dev.quorate.cli.terminal.Units;
 import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.BatchedWrites;
 import dev.quorate.cli.znode.Pipeline;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,7 +46,7 @@ public final class SubtreeRestore {
     private final RestorePlan plan;
     private final ZooKeeper client;
     private final Existing existing;
-    private final List<Overwrite> overwrites;
+    private List<Overwrite> overwrites;
     private final Feedback feedback;
     private final AtomicLong created = new AtomicLong();
     private final AtomicLong overwritten = new AtomicLong();
@@ -53,13 +56,18 @@ public final class SubtreeRestore {
     /** No multi can set an ACL. */
     private final Pipeline acls = new Pipeline();
 
+    /** By the id of the earlier znode, and only with {@link Existing#OVERWRITE_IF_UNCHANGED}. */
+    private final BitSet written = new BitSet();
+
+    private final BitSet skipped = new BitSet();
+
     private @Nullable KeeperException failure;
 
     /** What happens to a znode that exists, with other data or another ACL. */
     enum Existing {
         KEEP,
         OVERWRITE,
-        /** The restore stops at a znode that a client has written since the plan was made. */
+        /** The restore skips a znode that a client has written since the plan was made. */
         OVERWRITE_IF_UNCHANGED
     }
 
@@ -91,7 +99,7 @@ public final class SubtreeRestore {
      * @param overwrite whether existing znodes get the backup's data and ACL
      */
     public static SubtreeRestore prepare(
-            PastTree tree, ZooKeeper client, Denials live, String from, String to, boolean overwrite, Feedback feedback)
+            OfflineTree tree, ZooKeeper client, Denials live, String from, String to, boolean overwrite, Feedback feedback)
             throws InterruptedException {
         try (var progress = feedback.progress("Checking znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
             RestorePlan plan = RestorePlanner.plan(tree, client, from, to, overwrite, progress);
@@ -112,7 +120,7 @@ public final class SubtreeRestore {
                 throw KeeperException.create(
                         Code.NOAUTH, Objects.requireNonNullElseGet(plan.confined, plan.unreadable::getFirst));
             }
-            restore.requireUnchanged(restore.overwrites);
+            restore.overwrites = restore.unchanged(restore.overwrites);
             restore.rehearse();
         } catch (KeeperException e) {
             throw nothingRestored(e);
@@ -124,40 +132,60 @@ public final class SubtreeRestore {
     }
 
     private static CliException nothingRestored(KeeperException e) {
-        CliException cause = explain(e);
+        CliException cause = ZooKeeperErrors.explain(e);
         return new CliException(cause.exitCode(), "Nothing was restored. " + cause.getMessage(), e);
     }
 
-    /** Only {@link Existing#OVERWRITE_IF_UNCHANGED} names versions. */
-    private static CliException explain(KeeperException e) {
-        return e.code() == Code.BADVERSION
-                ? new CliException(ExitCode.CONFLICT, "A client has changed " + e.getPath() + " since the preview", e)
-                : ZooKeeperErrors.explain(e);
+    /** Returns whether a write has failed because another client has changed the znode, or its parent. */
+    static boolean isConflict(int code) {
+        return code == Code.BADVERSION.intValue()
+                || code == Code.NONODE.intValue()
+                || code == Code.NODEEXISTS.intValue()
+                || code == Code.NOCHILDRENFOREPHEMERALS.intValue();
+    }
+
+    private boolean skipsChanged() {
+        return existing == Existing.OVERWRITE_IF_UNCHANGED;
+    }
+
+    boolean hasWritten(PlacedZnode znode) {
+        return written.get(znode.znode().id());
+    }
+
+    boolean hasSkipped(PlacedZnode znode) {
+        return skipped.get(znode.znode().id());
     }
 
     /** The writes name the compared versions too. But the versions of a znode that was created again start over. */
-    private void requireUnchanged(List<Overwrite> some) throws KeeperException, InterruptedException {
-        if (existing != Existing.OVERWRITE_IF_UNCHANGED) {
-            return;
+    private List<Overwrite> unchanged(List<Overwrite> some) throws KeeperException, InterruptedException {
+        if (!skipsChanged()) {
+            return some;
         }
+        var unchanged = new ArrayList<Overwrite>(some.size());
         var reads = new BatchedReads(client);
         for (Overwrite each : some) {
             String path = each.znode().path();
             reads.add(Kind.STAT, path, 0, result -> {
-                Pipeline.check(result.code(), path);
-                Stat now = Objects.requireNonNull(result.stat());
-                if (now.getCzxid() != each.live().getCzxid()
+                if (!Pipeline.isGone(result.code()) && !Pipeline.isDenied(result.code())) {
+                    Pipeline.check(result.code(), path);
+                }
+                Stat now = result.code() == Code.OK.intValue() ? result.stat() : null;
+                if (now == null
+                        || now.getCzxid() != each.live().getCzxid()
                         || (each.data() && now.getVersion() != each.live().getVersion())
                         || (each.acl() && now.getAversion() != each.live().getAversion())) {
-                    throw new KeeperException.BadVersionException(path);
+                    skipped.set(each.znode().znode().id());
+                } else {
+                    unchanged.add(each);
                 }
             });
         }
         reads.finish();
+        return unchanged;
     }
 
     private int expected(int version) {
-        return existing == Existing.OVERWRITE_IF_UNCHANGED ? version : -1;
+        return skipsChanged() ? version : -1;
     }
 
     /** Does the writes. A failure says how far they have come. */
@@ -177,7 +205,7 @@ public final class SubtreeRestore {
 
     private void rehearse() throws KeeperException, InterruptedException {
         try {
-            Rehearsal.run(plan.creations, overwrites, client);
+            Rehearsal.run(plan.creations, overwrites, client, skipsChanged());
         } catch (KeeperException.NoAuthException denied) {
             if (plan.creations.stream()
                     .noneMatch(creation -> creation.znode().path().equals(denied.getPath()))) {
@@ -195,7 +223,7 @@ public final class SubtreeRestore {
             return overwritten + " of " + Units.count(overwrites.size(), "znode") + " were overwritten";
         }
         return created + " of " + Units.count(plan.creations.size(), "znode") + " were created"
-                + (existing == Existing.KEEP
+                + (existing == Existing.KEEP || (skipsChanged() && overwrites.isEmpty())
                         ? ""
                         : ", and " + overwritten + " of " + overwrites.size() + " overwritten");
     }
@@ -203,6 +231,7 @@ public final class SubtreeRestore {
     /** A session's requests take effect in order, so a child need not wait for its parent's response. */
     private void writeData() throws InterruptedException {
         int total = plan.creations.size() + overwrites.size();
+        int skippedBefore = skipped.cardinality();
         try (var progress = feedback.progress("Restoring znodes", total, Progress.Unit.ITEMS)) {
             for (Creation creation : plan.creations) {
                 if (mayContinue()) {
@@ -210,14 +239,15 @@ public final class SubtreeRestore {
                 }
             }
             writes.finish(); // a new ACL may deny the creates
-            for (int i = 0; i < overwrites.size() && mayContinue(); i++) {
-                Overwrite each = overwrites.get(i);
-                if (i % OVERWRITES_PER_CHECK == 0 && !areUnchangedFrom(i)) {
-                    break;
-                } else if (each.data()) {
-                    add(new SetData(each, progress), each.grows());
-                } else {
-                    finishOverwrite(each, progress);
+            for (int i = 0; i < overwrites.size() && mayContinue(); i += OVERWRITES_PER_CHECK) {
+                for (Overwrite each : unchangedFrom(i)) {
+                    if (!mayContinue()) {
+                        break;
+                    } else if (each.data()) {
+                        add(new SetData(each, progress), each.grows());
+                    } else {
+                        finishOverwrite(each, progress);
+                    }
                 }
             }
             writes.finish();
@@ -227,26 +257,25 @@ public final class SubtreeRestore {
         }
         KeeperException first = failure;
         if (first != null) {
-            CliException cause = explain(first);
+            CliException cause = ZooKeeperErrors.explain(first);
             String bound = cause.exitCode() == ExitCode.UNREACHABLE ? "at least " : "";
-            String advice = first.code() == Code.BADVERSION ? ", and that change stays" : REPEAT;
             throw new CliException(
-                    cause.exitCode(), "Stopped after " + bound + tally() + ". " + cause.getMessage() + advice, first);
-        } else if (created.get() + createdByOthers.get() + overwritten.get() < total) {
+                    cause.exitCode(), "Stopped after " + bound + tally() + ". " + cause.getMessage() + REPEAT, first);
+        } else if (created.get() + createdByOthers.get() + overwritten.get() + skipped.cardinality() - skippedBefore < total) {
             throw new CliException(ExitCode.FAILED, "Stopped after " + tally() + REPEAT);
-        } else if (existing != Existing.KEEP && createdByOthers.get() > 0) {
+        } else if (existing == Existing.OVERWRITE && createdByOthers.get() > 0) {
             throw new CliException(
                     ExitCode.CONFLICT, "Stopped after " + tally() + ". Another client has created the others" + REPEAT);
         }
     }
 
     /** It records a failure instead of throwing it, so that the writes in flight are still counted, and get their ACLs. */
-    private boolean areUnchangedFrom(int index) throws InterruptedException {
+    private List<Overwrite> unchangedFrom(int index) throws InterruptedException {
         try {
-            requireUnchanged(overwrites.subList(index, Math.min(overwrites.size(), index + OVERWRITES_PER_CHECK)));
-            return true;
+            return unchanged(overwrites.subList(index, Math.min(overwrites.size(), index + OVERWRITES_PER_CHECK)));
         } catch (KeeperException e) {
-            return succeeded(e.code().intValue(), e.getPath());
+            fail(e);
+            return List.of();
         }
     }
 
@@ -262,12 +291,27 @@ public final class SubtreeRestore {
         }
     }
 
-    private boolean succeeded(int code, String path) {
-        if (code != Code.OK.intValue() && failure == null) {
-            failure = KeeperException.create(Code.get(code), path);
-            writes.stop();
+    private boolean succeeded(int code, PlacedZnode znode) {
+        if (skipsChanged() && isConflict(code)) {
+            skipped.set(znode.znode().id());
+        } else if (code != Code.OK.intValue()) {
+            fail(KeeperException.create(Code.get(code), znode.path()));
         }
         return code == Code.OK.intValue();
+    }
+
+    private void fail(KeeperException cause) {
+        if (failure == null) {
+            failure = cause;
+            writes.stop();
+        }
+    }
+
+    private void onWritten(PlacedZnode znode, AtomicLong count) {
+        count.incrementAndGet();
+        if (skipsChanged()) {
+            written.set(znode.znode().id());
+        }
     }
 
     /** The write of a znode's data. */
@@ -319,10 +363,10 @@ public final class SubtreeRestore {
 
         @Override
         public void onResult(int code) {
-            if (code == Code.NODEEXISTS.intValue()) {
+            if (code == Code.NODEEXISTS.intValue() && !skipsChanged()) {
                 createdByOthers.incrementAndGet();
-            } else if (succeeded(code, path)) {
-                created.incrementAndGet();
+            } else if (succeeded(code, znode)) {
+                onWritten(znode, created);
             }
             progress.advance(1);
         }
@@ -350,7 +394,7 @@ public final class SubtreeRestore {
 
         @Override
         public void onResult(int code) throws KeeperException, InterruptedException {
-            if (succeeded(code, path)) {
+            if (succeeded(code, overwrite.znode())) {
                 finishOverwrite(overwrite, progress);
             }
         }
@@ -363,7 +407,7 @@ public final class SubtreeRestore {
     private void finishOverwrite(Overwrite each, Progress progress) throws KeeperException, InterruptedException {
         progress.advance(1);
         if (!each.acl()) {
-            overwritten.incrementAndGet();
+            onWritten(each.znode(), overwritten);
             return;
         }
         acls.send(done -> client.setACL(
@@ -371,8 +415,8 @@ public final class SubtreeRestore {
                 each.znode().acl(),
                 expected(each.live().getAversion()),
                 (code, path, context, stat) -> done.accept(() -> {
-                    if (succeeded(code, path)) {
-                        overwritten.incrementAndGet();
+                    if (succeeded(code, each.znode())) {
+                        onWritten(each.znode(), overwritten);
                     }
                 }),
                 null));

@@ -13,6 +13,11 @@ import dev.quorate.ensemble.tree.model.Tenant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.HashMap;
+import java.util.Collection;
+import java.util.stream.Stream;
+import dev.quorate.cli.backup.restore.RestorePlan.Creation;
+import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
 import java.util.Optional;
 import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +38,13 @@ public final class TenantExposure {
     public static Optional<String> withoutTenants(OfflineTree tree) {
         var exposed = new ArrayList<String>();
         for (Tenant tenant : tree.tenants().all()) {
-            describe(PastTree.of(tree), tenant, tenant.path()).ifPresent(exposed::add);
+            describe(tree, tenant, tenant.path()).ifPresent(exposed::add);
         }
         return sentence(exposed);
     }
 
     /** Says what every client could use in a live ensemble, once the subtree at {@code from} is copied to {@code to}. */
-    public static Optional<String> ofCopy(PastTree tree, String from, String to, Denials live)
+    public static Optional<String> ofCopy(OfflineTree tree, String from, String to, Denials live)
             throws KeeperException, InterruptedException {
         var exposed = new ArrayList<String>();
         for (Part part : parts(tree, from, to)) {
@@ -50,26 +55,37 @@ public final class TenantExposure {
         return sentence(exposed);
     }
 
-    /** The outcome of {@link #ofCopy} for the tenants of a later time. */
-    interface Deferred {
-        Optional<String> evaluate(Denials live) throws KeeperException, InterruptedException;
-    }
-
-    /** The result does not refer to the tree. */
-    static Deferred ofUndo(PastTree tree, String top) {
-        var described = new LinkedHashMap<Part, String>();
-        for (Part part : parts(tree, top, top)) {
-            describe(tree, part.tenant(), part.top()).ifPresent(text -> described.put(part, text));
+    /** Says the same of the znodes that a plan writes, which belonged to these tenants. */
+    static Optional<String> ofUndo(RestorePlan plan, Collection<Tenant> tenants, Denials live)
+            throws KeeperException, InterruptedException {
+        if (tenants.isEmpty()) {
+            return Optional.empty();
         }
-        return live -> {
-            var exposed = new ArrayList<String>();
-            for (var entry : described.entrySet()) {
-                if (!entry.getKey().isOwned(live)) {
-                    exposed.add(entry.getValue());
-                }
+        var byPath = new HashMap<String, Tenant>();
+        tenants.forEach(tenant -> byPath.put(tenant.path(), tenant));
+        var open = new LinkedHashMap<Tenant, List<String>>();
+        Stream.concat(
+                        plan.creations.stream().map(Creation::znode),
+                        plan.overwrites.stream().map(Overwrite::znode))
+                .filter(znode -> isOpen(znode.state().acl()))
+                .map(PlacedZnode::path)
+                .forEach(path -> {
+                    Tenant owner = null;
+                    for (String up = path; owner == null && !up.equals(ZnodePath.ROOT); up = ZnodePath.parent(up)) {
+                        owner = byPath.get(up);
+                    }
+                    if (owner != null) {
+                        open.computeIfAbsent(owner, unused -> new ArrayList<>()).add(path);
+                    }
+                });
+        var exposed = new ArrayList<String>();
+        for (var entry : open.entrySet()) {
+            String top = entry.getValue().stream().reduce(ZnodePath::commonAncestor).orElseThrow();
+            if (!live.belongsToTenant(top)) {
+                exposed.add(describe(entry.getValue().size(), entry.getKey(), top));
             }
-            return sentence(exposed);
-        };
+        }
+        return sentence(exposed);
     }
 
     /** What a copy takes of one tenant, and puts at {@code place}. */
@@ -79,7 +95,7 @@ public final class TenantExposure {
         }
     }
 
-    private static List<Part> parts(PastTree tree, String from, String to) {
+    private static List<Part> parts(OfflineTree tree, String from, String to) {
         var parts = new ArrayList<Part>();
         for (Tenant tenant : tree.tenants().all()) {
             boolean isBelow = tenant.isAtOrBelow(from);
@@ -94,23 +110,28 @@ public final class TenantExposure {
         return parts;
     }
 
-    private static Optional<String> describe(PastTree tree, Tenant tenant, String top) {
+    private static Optional<String> describe(OfflineTree tree, Tenant tenant, String top) {
         long open = countOpen(tree, tree.find(top));
-        return open == 0
-                ? Optional.empty()
-                : Optional.of(Units.count(open, "znode") + " of tenant " + tenant.name() + " at " + top);
+        return open == 0 ? Optional.empty() : Optional.of(describe(open, tenant, top));
     }
 
-    private static long countOpen(PastTree tree, SnapshotRecord.@Nullable Znode znode) {
+    private static String describe(long open, Tenant tenant, String top) {
+        return Units.count(open, "znode") + " of tenant " + tenant.name() + " at " + top;
+    }
+
+    private static long countOpen(OfflineTree tree, SnapshotRecord.@Nullable Znode znode) {
         if (znode == null) {
             return 0;
         }
-        List<Acl> acl = znode.state().acl();
-        long open = acl.isEmpty() || acl.stream().anyMatch(TenantExposure::admitsAnyone) ? 1 : 0;
+        long open = isOpen(znode.state().acl()) ? 1 : 0;
         for (var children = tree.children(znode); children.hasNext(); ) {
             open += countOpen(tree, children.next());
         }
         return open;
+    }
+
+    private static boolean isOpen(List<Acl> acl) {
+        return acl.isEmpty() || acl.stream().anyMatch(TenantExposure::admitsAnyone);
     }
 
     private static boolean admitsAnyone(Acl entry) {

@@ -32,6 +32,7 @@ class ChangePageTest {
             for (int op = random.nextInt(100) == 0 ? random.nextInt(300) : 0; op >= 0; op--) {
                 changes.add(new ZnodeChange(
                         new Position(zxid, changes.size()),
+                        new Position(zxid, changes.size()),
                         zxid - 1,
                         0,
                         0,

@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup.restore;
 
+import dev.quorate.ensemble.offline.OfflineTree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,8 +113,8 @@ class BatchedRestoreTest {
             var live = new Denials(client, "", "as the superuser", new KnownTenants(() -> {
                 throw CliException.usage("There is no admin token");
             }));
-            PastTree tree =
-                    PastTree.of(StoredBackup.read(location, null, terminal).tree());
+            OfflineTree tree =
+                    StoredBackup.read(location, null, terminal).tree();
             return SubtreeRestore.prepare(tree, client, live, top, top, overwrite, terminal);
         }
     }

@@ -107,7 +107,7 @@ class SubtreeRestoreTest {
             });
             var live = new Denials(client, "", "as the superuser", tenants);
             return SubtreeRestore.prepare(
-                    PastTree.of(StoredBackup.read(location, null, terminal).tree()),
+                    StoredBackup.read(location, null, terminal).tree(),
                     client,
                     live,
                     path,
@@ -220,7 +220,7 @@ class SubtreeRestoreTest {
         client.delete("/orphan/db", -1);
         try (Location location = Location.parseBackup(backup, new S3Options());
                 var progress = terminal.progress("Planning", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
-            var tree = PastTree.of(StoredBackup.read(location, null, terminal).tree());
+            var tree = StoredBackup.read(location, null, terminal).tree();
             RestorePlan plan = RestorePlanner.plan(tree, client, "/orphan/db", "/orphan/db", false, progress);
             client.delete("/orphan", -1);
 

@@ -90,8 +90,8 @@ final class Client implements Requester, SessionReporter.LocalSession {
         tenant = next;
     }
 
-    /** Returns an empty string if the client belongs to no tenant. */
-    String tenantName() {
+    @Override
+    public String tenantName() {
         return tenant == null ? "" : tenant.name();
     }
 

@@ -271,22 +271,29 @@ final class DataRows {
         Map<String, Object> query = query(lab, size);
         try (var console = new Console(lab, lab.quorate())) {
             var row = console.call("history", query).requiredAt("/changes/0");
-            Map<String, Object> choice = Map.of(
-                    "id", row.required("id").asText(),
-                    "session", row.requiredAt("/author/session").asText(),
-                    "fromMs", row.required("firstTimeMs").asLong(),
-                    "withEarlier", false);
+            // A comparison also runs this against 0.10.0, whose console takes a row instead of a selection.
+            var choice = new HashMap<String, Object>(Map.of("session", row.requiredAt("/author/session").asText()));
+            var confirmation = new HashMap<String, Object>(Map.of("job", "undo"));
+            boolean selects = row.has("firstId");
+            if (selects) {
+                choice.put("path", UNDO_ROOT);
+                choice.put("first", Map.of("id", row.required("firstId"), "timeMs", row.required("firstTimeMs")));
+                choice.put("last", Map.of("id", row.required("id"), "timeMs", row.required("timeMs")));
+                confirmation.putAll(Map.of("include", List.of(), "includeAll", false));
+            } else {
+                choice.putAll(Map.of("id", row.required("id"), "fromMs", row.required("firstTimeMs"), "withEarlier", false));
+                confirmation.put("overwrite", false);
+            }
+            String restored = "/account/counts/RESTORED";
             if (!confirmed) {
                 return console.time(
                         "preview-undo",
                         choice,
-                        preview -> preview.at("/counts/missing").asInt() == UNDONE);
+                        preview -> preview.at(selects ? restored : "/counts/missing").asInt() == UNDONE);
             }
-            String plan = console.call("preview-undo", choice).required("plan").asText();
+            confirmation.put("plan", console.call("preview-undo", choice).required("plan"));
             return console.time(
-                    "undo",
-                    Map.of("plan", plan, "overwrite", false, "job", "undo"),
-                    undone -> undone.path("created").asInt() == UNDONE);
+                    "undo", confirmation, undone -> undone.at(selects ? restored : "/created").asInt() == UNDONE);
         }
     }
 

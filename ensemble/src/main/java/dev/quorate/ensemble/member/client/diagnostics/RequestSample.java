@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestSample {
     static final int MAX_KEYS = 10_000;
     static final int MAX_PATH_CHARS = 256;
+    private static final int MAX_IDENTITIES = 3;
 
     private final Map<Sender, Counts> clients = new HashMap<>();
     private final Map<String, Counts> paths = new HashMap<>();
@@ -25,11 +26,21 @@ public final class RequestSample {
     /** A session, and the address that it is connected from. */
     public record Sender(long sessionId, String address) {}
 
-    /** Numbers of operations. */
+    /** Numbers of operations. Those of a client also have its login, because its session may end before the sample. */
     public static final class Counts {
         private long reads;
         private long writes;
         private long writtenBytes;
+        private List<String> identities = List.of();
+        private String tenant = "";
+
+        public List<String> identities() {
+            return identities;
+        }
+
+        public String tenant() {
+            return tenant;
+        }
 
         public long reads() {
             return reads;
@@ -76,6 +87,17 @@ public final class RequestSample {
             case Request.Write write -> count(sender, path(write.command()), write.command());
             case Request.WriteMulti write -> write.multi().ops().forEach(op -> count(sender, path(op), op));
             default -> {} // pings, authentication and malformed requests
+        }
+    }
+
+    void addLogin(Sender sender, Requester client) {
+        Counts counts = clients.get(sender);
+        if (counts != null) {
+            counts.tenant = client.tenantName();
+            if (counts.identities.isEmpty()) {
+                List<String> all = client.userLabels();
+                counts.identities = List.copyOf(all.subList(0, Math.min(all.size(), MAX_IDENTITIES)));
+            }
         }
     }
 

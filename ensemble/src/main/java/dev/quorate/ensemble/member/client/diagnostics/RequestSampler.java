@@ -35,6 +35,7 @@ public final class RequestSampler {
         var sender = new RequestSample.Sender(client.sessionId(), client.address());
         for (RequestSample sample : running) {
             requests.forEach(next -> sample.add(sender, next.request()));
+            sample.addLogin(sender, client);
         }
     }
 }

@@ -10,4 +10,7 @@ public interface Requester {
 
     /** Returns the first identities that the client has proved, for people. */
     List<String> userLabels();
+
+    /** Returns an empty string if the client belongs to no tenant. */
+    String tenantName();
 }

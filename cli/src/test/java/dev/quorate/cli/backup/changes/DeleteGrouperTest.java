@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which deletes are shown, and undone, as one change. The console's {@code UndoModelTest} draws whole histories. */
-class DeleteFolderTest {
+/** Tests which deletes are shown as one change. The console's {@code UndoModelTest} draws whole histories. */
+class DeleteGrouperTest {
     private static final long A = 0xa;
     private static final long B = 0xb;
 

@@ -16,18 +16,18 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Folds the deletes with which a session removes a subtree into one change. It must see all transactions, whatever the
- * user's filter. Folds are passed on out of order, and each delete is in exactly one.
+ * Groups the deletes with which a session removes a subtree into one change, a <i>fold</i>, for the rows of History and
+ * the advice of {@code inspect}. An undo does not depend on it. It must see all transactions, whatever the user's
+ * filter. Folds are passed on out of order, and each delete is in exactly one.
  *
  * <p>A session's deletes below one parent stay <i>open</i>, until its delete of that parent absorbs them. They
  * <i>end</i> instead when a client creates a child there, because the parent is then in use, when the session
  * pauses, or when their pace shows a consumer. The log cannot tell a consumer from a recursive delete that races with a producer, so a fold also names the
  * session's <i>earlier</i> deletes: those that have ended below its path, or else all the others of its {@link Run}.
  */
-final class DeleteFolder {
+final class DeleteGrouper {
     /** Fewer deleted siblings keep a change each. */
     static final int MIN_SIBLINGS = 10;
 
@@ -53,7 +53,6 @@ final class DeleteFolder {
             Comparator.comparing(fold -> fold.last().position());
 
     private final Consumer<Fold> sink;
-    private final boolean keepsEarlierValues;
     private final Map<Long, Session> sessions = new HashMap<>();
 
     /** The one with the oldest last delete first. */
@@ -79,7 +78,6 @@ final class DeleteFolder {
             return deletes.persistent() > 0 && deletes.firstMs() <= doubtUntilMs;
         }
 
-        /** Returns the earlier deletes, whose values may include the fold's own. */
         Extent earlier() {
             return ended.persistent() > 0 || own.persistent() == 0
                     ? new Extent(path, ended)
@@ -210,8 +208,7 @@ final class DeleteFolder {
         }
     }
 
-    DeleteFolder(boolean keepsEarlierValues, Consumer<Fold> sink) {
-        this.keepsEarlierValues = keepsEarlierValues;
+    DeleteGrouper(Consumer<Fold> sink) {
         this.sink = sink;
     }
 
@@ -253,15 +250,14 @@ final class DeleteFolder {
         }
     }
 
-    /** @param value to be kept with the fold, or null */
-    void onDelete(Operation delete, boolean selected, @Nullable LostZnode value) {
+    void onDelete(Operation delete, boolean selected) {
         Session session = sessions.computeIfAbsent(Change.sessionId(delete.logged()), id -> new Session(id, false));
         String parent = ZnodePath.parent(delete.path());
         int slash = parent.indexOf('/', 1);
         Run run = runs.computeIfAbsent(new Place(session, slash < 0 ? parent : parent.substring(0, slash)), Run::new);
-        Deletes single = Deletes.of(delete, selected, value);
+        Deletes single = Deletes.of(delete, selected);
         if (!delete.isEphemeral() && !parent.equals(ZnodePath.ROOT)) {
-            run.soFar = run.soFar.plus(delete.path(), forLater(single));
+            run.soFar = run.soFar.plus(delete.path(), single);
         }
         for (Siblings children : List.copyOf(open.getOrDefault(key(delete.path()), List.of()))) {
             if (children.run.place.session().equals(session) && children.endsWithJob()) {
@@ -315,10 +311,6 @@ final class DeleteFolder {
             below.clear();
         }
         return new Fold(delete, Kind.DELETE, path, own, ended, run, session.isNew ? Long.MIN_VALUE : doubtUntilMs);
-    }
-
-    private Deletes forLater(Deletes deletes) {
-        return keepsEarlierValues ? deletes : deletes.withoutValues();
     }
 
     /**
@@ -424,7 +416,7 @@ final class DeleteFolder {
             Session session = siblings.run.place.session();
             if (session.id != 0) { // the ensemble never closes its session, and deletes only empty znodes
                 Fold joined = siblings.joined();
-                session.ended.merge(key(siblings.parent), forLater(joined.own().plus(joined.ended())), Deletes::plus);
+                session.ended.merge(key(siblings.parent), joined.own().plus(joined.ended()), Deletes::plus);
             }
         }
     }

@@ -11,13 +11,11 @@ import dev.quorate.ensemble.tree.model.Txn;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each replayed transaction from a time on through an {@link OperationReader} and a {@link DeleteFolder}. */
-abstract class FoldingListener implements HistoryReplay.Listener {
-    final OperationReader operations = new OperationReader(this::needsValues, this::dispatch);
-    final DeleteFolder folder;
+/** Passes each replayed transaction from a time on through an {@link OperationReader}, once. */
+abstract class OperationListener implements HistoryReplay.Listener {
+    final OperationReader operations = new OperationReader(this::needsValues, this::onOperation);
+    final long fromMs;
 
-    private final long fromMs;
-    private final boolean mayStartMidway;
     private @Nullable OfflineTree tree;
     private long lastZxid = -1;
     private long logStartMs;
@@ -26,38 +24,40 @@ abstract class FoldingListener implements HistoryReplay.Listener {
     /** Ends a replay before the present. */
     private static final class Complete extends RuntimeException {}
 
-    /** @param mayStartMidway false if the changes of interest are known to begin at {@code fromMs} or later */
-    FoldingListener(long fromMs, boolean mayStartMidway, boolean keepsEarlierValues) {
+    OperationListener(long fromMs) {
         this.fromMs = fromMs;
-        this.mayStartMidway = mayStartMidway;
-        this.folder = new DeleteFolder(keepsEarlierValues, this::onFold);
     }
 
     abstract boolean needsValues(Txn txn, String path);
 
-    /** It must pass a delete to the {@link #folder}. */
     abstract void onOperation(Operation operation);
 
-    abstract void onFold(DeleteFolder.Fold fold);
+    /** Says that the log lacks the transactions up to this one, which may happen again midway. */
+    abstract void onLogStart(long zxid, long timeMs);
 
     /** Returns whether the transactions after this one can change nothing. */
-    abstract boolean isCompleteAfter(long zxid);
+    abstract boolean isCompleteAfter(LoggedTxn logged);
 
-    /**
-     * Replays a member's log as far as needed, and returns the tree at that point.
-     *
-     * @param snapshotMs the replay starts with a snapshot of this time or earlier, if there is one
-     */
-    final OfflineTree replay(Admin admin, Feedback feedback, long snapshotMs) {
-        try {
-            tree = EnsembleHistory.replay(admin, new HistoryRequest(null, null, snapshotMs), feedback, this);
-            folder.finish();
-        } catch (Complete early) {
-            // What is still open lies after the changes of interest.
-        }
-        return tree();
+    void readOperations(LoggedTxn logged) {
+        operations.onTxn(logged);
     }
 
+    /**
+     * Replays a member's log as far as needed.
+     *
+     * @param snapshotMs the replay starts with a snapshot of this time or earlier, if there is one
+     * @return whether it has reached the end of the log
+     */
+    final boolean replay(Admin admin, Feedback feedback, long snapshotMs) {
+        try {
+            tree = EnsembleHistory.replay(admin, new HistoryRequest(null, null, snapshotMs), feedback, this);
+            return true;
+        } catch (Complete early) {
+            return false;
+        }
+    }
+
+    /** Returns the tree after the last replayed transaction. */
     final OfflineTree tree() {
         return Objects.requireNonNull(tree);
     }
@@ -73,11 +73,7 @@ abstract class FoldingListener implements HistoryReplay.Listener {
         if (zxid > lastZxid) {
             lastZxid = zxid;
             logStartMs = timeMs;
-            if (zxid != 0 && timeMs >= fromMs) {
-                folder.onGap(timeMs);
-            } else if (mayStartMidway && fromMs > 0) {
-                folder.onGap(fromMs - 1);
-            }
+            onLogStart(zxid, timeMs);
         }
     }
 
@@ -100,19 +96,10 @@ abstract class FoldingListener implements HistoryReplay.Listener {
         lastZxid = logged.zxid();
         started |= logged.timeMs() >= fromMs;
         if (started) {
-            folder.onTxn(logged);
-            operations.onTxn(logged);
-            folder.afterTxn(logged);
+            readOperations(logged);
         }
-        if (isCompleteAfter(lastZxid)) {
+        if (isCompleteAfter(logged)) {
             throw new Complete();
         }
-    }
-
-    private void dispatch(Operation operation) {
-        if (operation.kind() == ZnodeChange.Kind.CREATE) {
-            folder.onCreate(operation.path());
-        }
-        onOperation(operation);
     }
 }
