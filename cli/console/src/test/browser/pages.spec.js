@@ -51,6 +51,7 @@ test('edit a znode, see a conflict, and go back to an earlier value @smoke', asy
     .click();
   await expect(page.locator('.removed')).toHaveText('Welcome to the shop');
   await press(page, 'Preview the undo');
+  await page.getByLabel('Include it, and lose that change').check();
   await press(page, 'Restore 1 znode');
   await expect(card(other, 'Data').locator('pre')).toHaveText('Welcome to the shop');
 });
@@ -114,10 +115,47 @@ test('find the busiest client, the slow client and the holder of a lock', async 
   await expect(lock.nth(1)).toContainText('payments-1');
   await expect(lock.nth(2)).toContainText(/payments-2.*payments-3/);
   await press(page, /^Slow requests/);
-  await page.getByRole('searchbox').fill('report-export');
+  await page.getByRole('searchbox').fill('report-export ');
   await expect(
     page.getByRole('row', { name: /report-export.*getData.*\/reports\/daily.*queue/ }).first(),
   ).toBeVisible();
+});
+
+test('on a phone, a link shows its table, and each page starts at its top and scrolls by key', async ({
+  page,
+  writable,
+}) => {
+  await page.setViewportSize({ width: 390, height: 700 });
+  await open(page, writable, '/clients');
+  const link = card(page, 'Busiest clients').getByRole('link').first();
+  await expect(link).toBeVisible();
+  const scrolled = () => page.locator('main').evaluate((main) => main.scrollTop);
+  await page.keyboard.press('Tab');
+  await expect(link).toBeFocused();
+  await expect(page.getByText('Paused')).toBeVisible();
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('searchbox')).toBeInViewport();
+
+  await page.getByRole('navigation').getByRole('link', { name: 'Overview' }).click();
+  await expect(card(page, 'Tenants')).toBeVisible();
+  expect(await scrolled()).toBe(0);
+  await page.keyboard.press('PageDown');
+  await expect.poll(scrolled).toBeGreaterThan(0);
+  await card(page, 'Tenants').getByRole('link', { name: 'kafka' }).click();
+  await expect(page.getByRole('searchbox')).toHaveValue('tenant:kafka');
+  await expect(page.getByRole('button', { name: /^Sessions/ })).toHaveText('Sessions1');
+});
+
+test('with a member left out, the clients of that member are unknown', async ({ page }) => {
+  const one = await startConsole(['--endpoints', setting('QUORATE_ENDPOINTS').split(',')[0] ?? '']);
+  try {
+    await open(page, one, '/clients');
+    await expect(page.getByText('client unknown').first()).toBeVisible();
+    await expect(card(page, 'Busiest clients')).toContainText('a member is left out', { ignoreCase: true });
+    await expect(page.getByText('no connection')).toHaveCount(0);
+  } finally {
+    one.stop();
+  }
 });
 
 test('a long name hides nothing beside it', async ({ page, writable }) => {

@@ -1,4 +1,4 @@
-// An undo restores what was lost, and says so if it may not. ExampleApplication stages the accidents.
+// An undo takes back the selection that it shows, and accounts for each znode. ExampleApplication stages the accidents.
 import { expect } from '@playwright/test';
 import { call, createZnode, open, press, test, visit } from './fixtures.js';
 /** @import { Page } from '@playwright/test' */
@@ -13,8 +13,7 @@ test('a znode inside a recursive delete leads to all of it', async ({ page, writ
   await open(page, writable, '/history/accidents/tree/db/k1?kind=deletes');
   await preview(page, /\/accidents\/tree.*and 6 znodes below it/);
   await expect(page.getByRole('button', { name: 'Restore 7 znodes' })).toBeEnabled();
-  await page.getByLabel('Restore', { exact: true }).selectOption('/accidents/tree');
-  await expect(page.getByText('as of zxid')).toBeVisible();
+  await expect(page.locator('.boundaries')).toContainText('Start of the selection: 7 changes');
   await press(page, 'Restore 7 znodes');
   await expect(page.getByText('Restored 7 znodes')).toBeVisible();
 });
@@ -23,21 +22,69 @@ test('the jobs that were done come back only on request', async ({ page, writabl
   await open(page, writable, '/history/accidents/queue?kind=deletes');
   await preview(page, /and 2 znodes below it/);
   await expect(page.getByRole('dialog')).toContainText(
-    'This session deleted 3 more znodes in /accidents/queue earlier',
+    'This session made 3 more deletes or overwrites in /accidents/queue',
   );
   await expect(page.getByRole('button', { name: 'Restore 3 znodes' })).toBeEnabled();
   await expect(page.getByRole('dialog')).toContainText('creates and deletes a child 3 times below /accidents/queue');
   await page.screenshot({ path: test.info().outputPath('earlier.png') });
-  await page.getByLabel('Include the earlier deletes').check();
-  await press(page, 'Restore 6 znodes');
-  await expect(page.getByText('Restored 6 znodes')).toBeVisible();
+  await press(page, 'Select them too');
+  await expect(page.getByRole('button', { name: 'Restore 6 znodes' })).toBeEnabled();
+  await page
+    .locator('.boundaries li', { hasText: /delete.*job-0000000002/ })
+    .getByText('Start here')
+    .click();
+  await press(page, 'Restore 4 znodes');
+  await expect(page.getByText('Restored 4 znodes')).toBeVisible();
+  const { children } = await call(page, 'children', { path: '/accidents/queue', filter: '', offset: 0, reveal: '' });
+  expect(children.map(({ name }) => name.at(-1))).toEqual(['2', '3', '4']);
 });
 
-test('a slow delete says how to leave out its start', async ({ page, writable }) => {
-  await open(page, writable, '/history/paused?kind=deletes');
-  await preview(page, /and 1 znode below it/);
-  await expect(page.getByRole('dialog')).toContainText('To leave out the first deletes, run quorate backup --at');
-  await expect(page.getByText('counter step', { exact: true })).toBeVisible();
+test('one write of a deploy leads to all of it, and to the znode that it created', async ({ page, writable }) => {
+  await page.setViewportSize({ width: 390, height: 800 });
+  await open(page, writable, '/history/accidents/deploy/k150');
+  await preview(page, /set data/);
+  await expect(page.getByRole('dialog')).toContainText('This session made 295 more deletes or overwrites outside');
+  await press(page, 'Select them too');
+  await expect(page.getByRole('button', { name: 'Restore 296 znodes' })).toBeEnabled();
+  expect(await page.locator('dialog .body').evaluate((body) => body.scrollWidth - body.clientWidth)).toBe(0);
+
+  await page.getByLabel('From', { exact: true }).fill('noon');
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('alert')).toContainText('Write the time as');
+  await expect(page.getByRole('button', { name: 'Restore 296 znodes' })).toBeDisabled();
+  await page.getByLabel('Made by').selectOption('');
+  await page.getByLabel('Made by').selectOption({ index: 0 });
+  await press(page, 'Restore 296 znodes');
+  await expect(page.getByRole('dialog')).toContainText(/is incomplete.*1 znode: created.*\/accidents\/deploy\/new/);
+});
+
+test('no repetition overwrites what a client wrote after the preview @smoke', async ({ page, writable }) => {
+  const path = '/accidents/contested/k290'; // beyond the 200 that the preview lists
+  const read = () => call(page, 'znode', { path, knownMzxid: '' });
+  await open(page, writable, '/history/accidents/contested/k000');
+  await preview(page, /set data/);
+  await page.getByLabel('Changes in', { exact: true }).selectOption('/accidents/contested');
+  await page.locator('.beyond', { hasText: 'In the minute after' }).getByRole('button').first().click();
+  await expect(page.getByRole('button', { name: 'Restore 295 znodes' })).toBeEnabled();
+  await page.getByLabel('Made by').selectOption('');
+  await page.getByLabel('Until').fill('2099-01-01 00:00');
+  await page.keyboard.press('Enter');
+  await expect(page.getByLabel('Until')).toHaveValue('2099-01-01 00:00:59.999');
+  await expect(page.getByRole('button', { name: 'Restore 295 znodes' })).toBeEnabled();
+  const { czxid, version } = (await read()).stat;
+  await call(page, 'set-data', { path, czxid, version, content: btoa('newer'), gzip: false });
+
+  await press(page, 'Restore 295 znodes');
+  await expect(page.getByRole('dialog')).toContainText(/is incomplete.*294restored.*changed after the preview.*k290/);
+  await press(page, 'Preview again');
+  await expect(page.getByRole('dialog').getByRole('row').nth(1)).toContainText(/k290.*left alone/);
+  await expect(page.getByRole('button', { name: 'Restore', exact: true })).toBeDisabled();
+  expect((await read()).value?.content).toBe(btoa('newer'));
+
+  await page.getByLabel('Include', { exact: true }).check();
+  await press(page, 'Restore 1 znode');
+  await expect(page.getByText('Restored 1 znode; 294 already right')).toBeVisible();
+  expect((await read()).value?.content).toBe(btoa('xxxx'));
 });
 
 test('the steps of a counter are announced, and bury no rows', async ({ page, writable }) => {
@@ -69,7 +116,8 @@ test('the undo of an ACL shows both ACLs, and leaves a newer one alone', async (
 
   await setAcl(1, 'rwa');
   await press(page, 'Restore 1 znode');
-  await expect(page.getByRole('alert')).toContainText('A client has changed /undone-acl since the preview');
+  await expect(page.getByRole('dialog')).toContainText(/changed after the preview.*\/undone-acl/);
+  await press(page, 'Preview again');
   await expect(page.locator('dialog .removed')).toHaveText('world:anyone:rwa');
   await page.screenshot({ path: test.info().outputPath('acl-conflict.png') });
 });

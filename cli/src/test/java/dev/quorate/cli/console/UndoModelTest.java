@@ -215,14 +215,14 @@ class UndoModelTest {
             var listed = new ArrayList<String>();
             for (Change change : tree.log) {
                 String place = model.place(change);
-                boolean isOwn = hasOneSession && place.endsWith("SESSION");
+                boolean isListed = place.contains("PATH") || (hasOneSession && place.endsWith("SESSION"));
                 if (!place.isEmpty()) {
                     counts.merge(place, 1L, Long::sum);
                 }
-                if (isOwn && change.before() != null && !change.isEphemeral()) {
+                if (isListed && change.before() != null && !change.isEphemeral()) {
                     counts.merge(place + " losses", 1L, Long::sum);
                 }
-                if (isOwn || place.contains("PATH")) {
+                if (isListed) {
                     listed.add(change.id() + " " + change.timeMs() + " " + change.session() + " " + place);
                 }
             }

@@ -225,7 +225,7 @@ class UndoTest {
 
     @Test
     void purgedLogIsNamedAndNeverPassesForTheWholeAccident(@TempDir Path folder) throws Exception {
-        try (var brief = new InProcessEnsemble(folder, 1, "snapCount=10", "quorate.logRetentionMinutes=0");
+        try (var brief = new InProcessEnsemble(folder, 1, "snapCount=10");
                 var clients = new ExampleApplication(brief.clientAddress(1));
                 var own = new RunningConsole(brief.cli().start("ui"))) {
             ZooKeeper writer = clients.connect("writer");
@@ -234,7 +234,11 @@ class UndoTest {
             UndoSelection early = own.newest("/purged");
             assertThat(own.preview(early).get("logStartMs").isNull()).isTrue();
 
-            var query = Map.of("path", "/purged", "sinceMs", 0, "before", "", "kinds", List.of("SET_DATA"), "session", "");
+            // A member keeps 64 MiB of its log, and purges only whole segments of that size.
+            for (int i = 0; i < 140; i++) {
+                writer.setData("/purged", new byte[1_000_000], -1);
+            }
+            var query = Map.of("path", "/other", "sinceMs", 0, "before", "", "kinds", List.of("SET_DATA"), "session", "");
             await().atMost(InProcessEnsemble.LIMIT).untilAsserted(() -> {
                 for (int i = 0; i < 10; i++) {
                     writer.setData("/purged", new byte[2], -1);

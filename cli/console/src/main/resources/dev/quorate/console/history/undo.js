@@ -40,7 +40,7 @@ function omissions({ earlier }, selection, { nearby, logStartMs }, onSelect) {
   const outside = unselectedLosses(selection, nearby, 'SESSION');
   /** @param {number} changes */
   const losses = (changes) =>
-    `This session made ${count(changes, 'more delete or overwrite', 'more deletes or overwrites')}`;
+    `${selection.session ? 'This session' : 'Clients'} made ${count(changes, 'more delete or overwrite', 'more deletes or overwrites')}`;
   const doubt =
     'They are not selected, and may be a part of the same accident, or ordinary work such as finished jobs.';
   return [
@@ -113,7 +113,10 @@ export const undoDialog = component(
     function previewAgain() {
       result.value = null;
       repeated.value = true;
-      preview.restart();
+      // An end that lay in the future would now take in the writes that the undo has skipped.
+      const last = preview.result && tallyOf(preview.result.nearby, 'BETWEEN', 'PATH_AND_SESSION')?.all.last;
+      if (last && !selection.value.last.id) onSelect(moved(selection.value, 'last', last));
+      else preview.restart();
     }
 
     async function run() {
@@ -139,19 +142,6 @@ export const undoDialog = component(
         include.paths[included ? 'add' : 'delete'](path);
       }
       return [
-        changed > 0 &&
-          notice(
-            'warn',
-            el('b', `${count(changed, 'znode')} changed again outside the selection. `),
-            'The undo leaves such a znode alone, unless you include it. The list starts with them.',
-            checkbox(
-              changed === 1
-                ? 'Include it, and lose that change'
-                : `Include all ${number(changed)}, and lose those changes`,
-              includedCount(shown) === changed,
-              (all) => Object.assign(include, { all, paths: new Set() }),
-            ),
-          ),
         shown.writes.length > 0 &&
           writesTable({
             writes: shown.writes,
@@ -161,6 +151,25 @@ export const undoDialog = component(
         planned + changed > shown.writes.length &&
           el('p.muted', `The list has ${number(shown.writes.length)} of these ${count(planned + changed, 'znode')}.`),
       ];
+    }
+
+    /** @param {UndoPreview} shown */
+    function changedSince(shown) {
+      const changed = shown.account.counts.CHANGED_SINCE;
+      const label =
+        changed === 1 ? 'Include it, and lose that change' : `Include all ${number(changed)}, and lose those changes`;
+      return (
+        changed > 0 &&
+        notice(
+          'warn',
+          el(
+            'b',
+            `${count(changed, 'znode')} changed again outside the selection${changed === 1 ? ':' : ', such as'} ${shown.writes[0]?.path}. `,
+          ),
+          'The undo leaves such a znode alone, unless you include it. The list of znodes below starts with them.',
+          checkbox(label, includedCount(shown) === changed, (all) => Object.assign(include, { all, paths: new Set() })),
+        )
+      );
     }
 
     /** @param {UndoPreview} shown */
@@ -184,9 +193,7 @@ export const undoDialog = component(
           'to restore',
           counterSteps,
         ),
-        el('h3', 'Selected changes'),
-        boundaryList({ nearby, selection: selection.value, onSelect }),
-        el('h3', 'Each znode returns to its state before its first selected change'),
+        changedSince(shown),
         deniedNotice(
           `${count(counts.UNREADABLE, 'znode')} could not be compared, and may be missing or changed.`,
           shown.denied,
@@ -199,10 +206,6 @@ export const undoDialog = component(
               ? 'The selected znodes already have that state.'
               : 'No persistent znode is selected.',
           ),
-        writes(shown),
-        leftLists(account, ['CHANGED_SINCE']),
-        shown.counters.map((remark) => notice('plain', sentence(remark))),
-        el('p.muted', 'The undo deletes nothing. Restored znodes get new zxids and versions, and fire watches.'),
         !about.value?.allowWrites &&
           notice(
             'plain',
@@ -210,6 +213,20 @@ export const undoDialog = component(
             el('code', '--allow-writes'),
             '.',
           ),
+        el(
+          'div',
+          el('h3', 'Selected changes'),
+          el(
+            'p.muted',
+            'Check where the accident starts and ends. If it was a deploy, widen the path above, and choose all sessions if it used several.',
+          ),
+        ),
+        boundaryList({ nearby, selection: selection.value, onSelect }),
+        !idle && el('h3', 'Each znode returns to its state before its first selected change'),
+        writes(shown),
+        leftLists(account, ['CHANGED_SINCE']),
+        shown.counters.map((remark) => notice('plain', sentence(remark))),
+        el('p.muted', 'The undo deletes nothing. Restored znodes get new zxids and versions, and fire watches.'),
       ];
     }
 

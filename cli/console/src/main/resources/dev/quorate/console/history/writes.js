@@ -37,7 +37,7 @@ export const writesTable = component(['writes', 'isIncluded', 'onInclude'], (/**
   function choice(write) {
     const included = props.isIncluded(write.path);
     return el(
-      '.row',
+      '.inclusion',
       { onClick: (/** @type {Event} */ event) => event.stopPropagation() },
       checkbox('Include', included, (next) => props.onInclude(write.path, next)),
       included ? effect(write) : badge(`${write.missing ? 'deleted' : 'written'} since: left alone`),

@@ -38,9 +38,9 @@ export const including = (selection, { zone, scope, all }) => ({
 });
 
 /**
- * Sums the selected session's unselected deletes and overwrites, in the path or outside it. The selection that has them
+ * Sums the unselected deletes and overwrites of the selected sessions, in the path or outside. The selection that has them
  * starts with the first of them, because an earlier create would make their undo keep the znode as it is. It ends with
- * the session's last change there, so that the znodes which it went on to create are counted.
+ * their last change there, so that the znodes which they went on to create are counted.
  * @param {UndoSelection} selection @param {Nearby} nearby @param {Scope} scope
  */
 export function unselectedLosses(selection, { tallies }, scope) {

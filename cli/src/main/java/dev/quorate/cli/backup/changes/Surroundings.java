@@ -91,7 +91,7 @@ public final class Surroundings {
     /**
      * The changes of one zone and scope.
      *
-     * @param losses the deletes and overwrites of persistent znodes among them. Only counted for one selected session
+     * @param losses the deletes and overwrites of persistent znodes among them. Only counted where changes are listed
      */
     public record Tally(
             Zone zone, Scope scope, Span all, @Nullable Span losses) {}
@@ -102,9 +102,9 @@ public final class Surroundings {
 
     void add(Zone zone, Entry entry) {
         Scope scope = entry.scope();
-        boolean isOwn = hasOneSession && (scope == Scope.PATH_AND_SESSION || scope == Scope.SESSION);
-        count(zone, entry, isOwn && entry.kind() != Kind.CREATE && !entry.ephemeral());
-        if (isOwn || scope == Scope.PATH_AND_SESSION || scope == Scope.PATH) {
+        boolean isListed = scope != Scope.NEITHER && (hasOneSession || scope != Scope.SESSION);
+        count(zone, entry, isListed && entry.kind() != Kind.CREATE && !entry.ephemeral());
+        if (isListed) {
             list(zone, entry);
         }
     }
