@@ -28,7 +28,14 @@ public record TopResponse(
      * @param identities the first three, as in {@link SessionsResponse.Connection}
      * @param tenant empty if the client belongs to none
      */
-    public record ClientLoad(@HexNumber long sessionId, String address, long reads, long writes, long writtenBytes, @MayBeAbsent @Nullable List<String> identities, @MayBeAbsent @Nullable String tenant) {}
+    public record ClientLoad(
+            @HexNumber long sessionId,
+            String address,
+            long reads,
+            long writes,
+            long writtenBytes,
+            @MayBeAbsent @Nullable List<String> identities,
+            @MayBeAbsent @Nullable String tenant) {}
 
     /**
      * The requests of one tenant that this member answered. Here a multi counts as one.

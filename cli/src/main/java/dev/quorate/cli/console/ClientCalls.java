@@ -101,7 +101,13 @@ final class ClientCalls {
      * @param confirmed false if a holder that is not ephemeral may precede them, because the lock could not be read
      * @param waiters the first of {@code waiting}, in their order
      */
-    record Lock(String path, List<Contender> holders, int holding, boolean confirmed, List<Contender> waiters, int waiting) {}
+    record Lock(
+            String path,
+            List<Contender> holders,
+            int holding,
+            boolean confirmed,
+            List<Contender> waiters,
+            int waiting) {}
 
     /**
      * @param denied some of the znodes that the console had to read to be sure of the locks, and may not
@@ -125,7 +131,12 @@ final class ClientCalls {
      * @param disconnected the ids of those that their member no longer lists
      * @param partial whether a member is left out, or is not part of a quorum
      */
-    record Load(LoadSample sample, Map<String, Client> clients, Set<String> disconnected, boolean partial, List<String> remarks) {}
+    record Load(
+            LoadSample sample,
+            Map<String, Client> clients,
+            Set<String> disconnected,
+            boolean partial,
+            List<String> remarks) {}
 
     private record Fetched(Map<Long, SessionsResponse.Session> sessions, boolean partial) {}
 
@@ -155,8 +166,8 @@ final class ClientCalls {
                 matches.stream().skip(offset).limit(PAGE_SIZE).map(this::row).toList(),
                 listing.locks(),
                 listing.denied(),
- listing.unanswered(),
- listing.partial(),
+                listing.unanswered(),
+                listing.partial(),
                 listing.remarks());
     }
 
@@ -223,7 +234,10 @@ final class ClientCalls {
     }
 
     private static List<String> firstOf(Set<String> paths, Set<String> more) {
-        return Stream.concat(paths.stream(), more.stream()).sorted().limit(MAX_UNCHECKED).toList();
+        return Stream.concat(paths.stream(), more.stream())
+                .sorted()
+                .limit(MAX_UNCHECKED)
+                .toList();
     }
 
     private ChildNames read(Set<String> paths) throws InterruptedException {
@@ -254,8 +268,9 @@ final class ClientCalls {
             remarks.add(
                     "Member " + lister.id() + " is not part of a quorum, so its sessions and locks may be outdated");
         }
-        boolean partial = reports.stream().anyMatch(report -> report.id() != null && !responses.containsKey(report.id()))
-                || responses.values().stream().anyMatch(SessionsResponse::truncated);
+        boolean partial =
+                reports.stream().anyMatch(report -> report.id() != null && !responses.containsKey(report.id()))
+                        || responses.values().stream().anyMatch(SessionsResponse::truncated);
         return new Fetched(merge(responses, remarks), partial);
     }
 
@@ -411,7 +426,9 @@ final class ClientCalls {
                 clients.put(each.sessionId(), client(session));
             } else if (each.identities() != null) {
                 String tenant = Objects.requireNonNullElse(each.tenant(), "");
-                clients.put(each.sessionId(), new Client(each.sessionId(), each.address(), each.identities(), tenant, false));
+                clients.put(
+                        each.sessionId(),
+                        new Client(each.sessionId(), each.address(), each.identities(), tenant, false));
             }
             if (session == null && listing != null && !listing.truncated()) {
                 disconnected.add(each.sessionId());

@@ -1,28 +1,27 @@
 package dev.quorate.cli.console;
 
 import dev.quorate.cli.backup.changes.ChangePage;
-import dev.quorate.cli.backup.changes.SelectedChanges;
 import dev.quorate.cli.backup.changes.Position;
+import dev.quorate.cli.backup.changes.SelectedChanges;
 import dev.quorate.cli.backup.changes.Selection;
 import dev.quorate.cli.backup.changes.ZnodeChange;
 import dev.quorate.cli.backup.history.TreeSource;
-import dev.quorate.cli.znode.ZnodePath;
-import java.util.function.Predicate;
-import org.apache.zookeeper.ZooKeeper;
 import dev.quorate.cli.backup.restore.Undo;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Feedback;
 import dev.quorate.cli.terminal.Units;
+import dev.quorate.cli.znode.ZnodePath;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of the History page. They read a member's log, which bypasses ACLs, so the member demands the admin token. */
@@ -246,7 +245,8 @@ final class HistoryCalls {
     }
 
     private static Selection.Boundary parse(Boundary boundary) {
-        return new Selection.Boundary(boundary.id().isEmpty() ? null : Position.parse(boundary.id()), boundary.timeMs());
+        return new Selection.Boundary(
+                boundary.id().isEmpty() ? null : Position.parse(boundary.id()), boundary.timeMs());
     }
 
     private static Write write(Undo.Write write) {
@@ -275,8 +275,10 @@ final class HistoryCalls {
             throw new CliException(
                     ExitCode.CONFLICT, "Nothing was restored, because the preview has expired. Check the new one");
         }
-        Predicate<String> included = path -> request.includeAll() || request.include().contains(path);
+        Predicate<String> included =
+                path -> request.includeAll() || request.include().contains(path);
         boolean includesAny = request.includeAll() || !request.include().isEmpty();
-        return planned.undo().apply(connections.zooKeeper(), includesAny ? included : null, connections.currentDenials(), feedback);
+        return planned.undo()
+                .apply(connections.zooKeeper(), includesAny ? included : null, connections.currentDenials(), feedback);
     }
 }

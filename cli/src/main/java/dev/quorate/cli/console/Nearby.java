@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of {@link Surroundings}. It has ids as text, because a browser's numbers have only 53 bits. */
-record Nearby(List<Entry> before, List<Entry> head, long omitted, List<Entry> tail, List<Entry> after, List<Tally> tallies) {
+record Nearby(
+        List<Entry> before, List<Entry> head, long omitted, List<Entry> tail, List<Entry> after, List<Tally> tallies) {
 
     record Entry(String id, long timeMs, String session, Kind kind, String path, boolean ephemeral, Scope scope) {}
 
@@ -43,7 +44,8 @@ record Nearby(List<Entry> before, List<Entry> head, long omitted, List<Entry> ta
     }
 
     private static Tally tally(Surroundings.Tally tally) {
-        return new Tally(tally.zone(), tally.scope(), span(tally.all()), tally.losses() == null ? null : span(tally.losses()));
+        return new Tally(
+                tally.zone(), tally.scope(), span(tally.all()), tally.losses() == null ? null : span(tally.losses()));
     }
 
     private static Span span(Surroundings.Span span) {

@@ -79,7 +79,7 @@ public record LoadSample(
                         each.writes,
                         each.writtenBytes,
                         tenantBySession.getOrDefault(each.sessionId, each.tenant),
- each.identities))
+                        each.identities))
                 .toList();
         return new LoadSample(durationMs, reads, writes, approximate, named, paths, tenants);
     }
@@ -122,7 +122,7 @@ public record LoadSample(
                         client.writes(),
                         client.writtenBytes(),
                         "".equals(client.tenant()) ? null : client.tenant(),
- client.identities()));
+                        client.identities()));
             }
             response.paths().forEach(path -> paths.merge(path.path(), path, LoadSample::sum));
         });

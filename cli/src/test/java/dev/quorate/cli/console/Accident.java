@@ -2,15 +2,13 @@ package dev.quorate.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.cli.console.ModelTree.Change;
 import dev.quorate.cli.console.ModelTree.Node;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
-import dev.quorate.cli.console.ModelTree.Change;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
@@ -44,7 +42,8 @@ final class Accident {
         void run() throws Exception;
     }
 
-    Accident(String root, Random random, PausedHistory clock, Callable<ZooKeeper> newSession, ZooKeeper other) throws Exception {
+    Accident(String root, Random random, PausedHistory clock, Callable<ZooKeeper> newSession, ZooKeeper other)
+            throws Exception {
         this.tree = new ModelTree(clock);
         this.newSession = newSession;
         this.root = root;

@@ -8,7 +8,6 @@ import dev.quorate.cli.Cli;
 import dev.quorate.cli.connect.Login;
 import dev.quorate.cli.connect.Session;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Units;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.InProcessMembers;
 import java.nio.file.Files;
@@ -111,7 +110,10 @@ class ConfinementTest {
 
             JsonNode undo = console.previewNewest("/apps");
             assertThat(undo.at("/account/counts/UNREADABLE").asInt()).isEqualTo(1);
-            assertThat(undo.get("denied")).singleElement().asString().contains("/apps/kafka/brokers belongs to tenant kafka");
+            assertThat(undo.get("denied"))
+                    .singleElement()
+                    .asString()
+                    .contains("/apps/kafka/brokers belongs to tenant kafka");
 
             JsonNode usage = console.call("usage", Map.of("path", "/apps"));
             assertThat(usage.at("/top/partial").asBoolean()).isTrue();

@@ -2,8 +2,6 @@ package dev.quorate.cli.console;
 
 import static dev.quorate.cli.console.ExampleApplication.createZnode;
 import static dev.quorate.cli.console.RunningConsole.undo;
-import dev.quorate.cli.console.HistoryCalls.Boundary;
-import dev.quorate.cli.console.HistoryCalls.UndoSelection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +17,8 @@ import dev.quorate.cli.backup.history.EnsembleHistory;
 import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.MemberReport;
+import dev.quorate.cli.console.HistoryCalls.Boundary;
+import dev.quorate.cli.console.HistoryCalls.UndoSelection;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.RawClient;
@@ -218,7 +218,10 @@ class ConsoleTest {
                     .map(row -> row.at("/client/tenant").asText())
                     .containsExactly("billing");
             for (String tenant : List.of("billing", "bill")) {
-                assertThat(console.call("sessions", Map.of("filter", "tenant:" + tenant, "order", "NEWEST", "offset", 0)).get("rows"))
+                assertThat(console.call(
+                                        "sessions",
+                                        Map.of("filter", "tenant:" + tenant, "order", "NEWEST", "offset", 0))
+                                .get("rows"))
                         .hasSize(tenant.equals("billing") ? 1 : 0);
             }
         }
@@ -300,7 +303,8 @@ class ConsoleTest {
 
             cutting.set(true);
             assertThat(own.call("history", older).get("changes")).hasSize(3);
-            assertThat(own.call("undo", undo).at("/account/counts/RESTORED").asInt()).isEqualTo(3);
+            assertThat(own.call("undo", undo).at("/account/counts/RESTORED").asInt())
+                    .isEqualTo(3);
             assertThat(client.getData("/replayed/once/a", false, null))
                     .asString(UTF_8)
                     .isEqualTo("good");
@@ -330,7 +334,10 @@ class ConsoleTest {
         client.setData("/seen/a", "bad".getBytes(UTF_8), -1);
         var undo = undo(console.previewNewest("/seen/a"));
         client.setData("/seen/a", "repaired".getBytes(UTF_8), -1);
-        assertThat(console.call("undo", undo).at("/account/left/CHANGED_AFTER_PREVIEW/0").asText()).isEqualTo("/seen/a");
+        assertThat(console.call("undo", undo)
+                        .at("/account/left/CHANGED_AFTER_PREVIEW/0")
+                        .asText())
+                .isEqualTo("/seen/a");
         assertThat(client.getData("/seen/a", false, null)).asString(UTF_8).isEqualTo("repaired");
 
         ZKUtil.deleteRecursive(client, "/seen");
@@ -352,7 +359,8 @@ class ConsoleTest {
         createZnode(client, "/listed/c", EMPTY);
         client.multi(List.of(Op.delete("/listed/a", -1), Op.delete("/listed/c", -1)));
         UndoSelection row = console.newest("/listed/a");
-        JsonNode preview = console.preview(new UndoSelection("/listed", row.first(), new Boundary("", Long.MAX_VALUE / 2), ""));
+        JsonNode preview =
+                console.preview(new UndoSelection("/listed", row.first(), new Boundary("", Long.MAX_VALUE / 2), ""));
         client.delete("/listed/b", -1);
         createZnode(client, "/listed/c", "newer".getBytes(UTF_8));
 
@@ -449,8 +457,11 @@ class ConsoleTest {
             await().atMost(InProcessEnsemble.LIMIT).untilAsserted(() -> {
                 JsonNode busiest = console.call("load", Map.of());
                 assertThat(busiest.get("disconnected")).anySatisfy(id -> {
-                    assertThat(busiest.at("/clients/" + id.asText() + "/tenant").asText()).isEqualTo("brief");
-                    assertThat(busiest.at("/clients/" + id.asText() + "/identities/0").asText()).isEqualTo("digest:dave");
+                    assertThat(busiest.at("/clients/" + id.asText() + "/tenant").asText())
+                            .isEqualTo("brief");
+                    assertThat(busiest.at("/clients/" + id.asText() + "/identities/0")
+                                    .asText())
+                            .isEqualTo("digest:dave");
                 });
             });
         }
@@ -483,7 +494,8 @@ class ConsoleTest {
         client.delete("/masked", -1);
         client.create("/masked", EMPTY, acl, CreateMode.PERSISTENT);
 
-        JsonNode preview = console.preview(new UndoSelection("/masked", write.first(), new Boundary("", Long.MAX_VALUE / 2), ""));
+        JsonNode preview =
+                console.preview(new UndoSelection("/masked", write.first(), new Boundary("", Long.MAX_VALUE / 2), ""));
         assertThat(preview.at("/writes/0/acl").toString()).isEqualTo("false");
         assertThat(preview.toString()).contains("digest:bob:cdrwa").doesNotContain("HASH");
         console.call("undo", undo(preview));
@@ -496,7 +508,8 @@ class ConsoleTest {
         client.delete("/ours", -1);
         try (var other = new InProcessEnsemble(folder, 1);
                 var mixed = new RunningConsole(ensemble.cli().start("ui", "--server", other.clientAddress(1)))) {
-            assertThat(mixed.failure("preview-undo", RunningConsole.request(console.newest("/ours")))).contains("different ensembles");
+            assertThat(mixed.failure("preview-undo", RunningConsole.request(console.newest("/ours"))))
+                    .contains("different ensembles");
         }
     }
 

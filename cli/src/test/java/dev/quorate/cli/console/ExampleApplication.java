@@ -151,9 +151,10 @@ final class ExampleApplication implements AutoCloseable {
         ZooKeeper script = connect("script");
         script.sync("/");
         for (String parent : List.of("/accidents/deploy", "/accidents/contested")) {
-            (parent.endsWith("deploy") ? script : client).multi(IntStream.range(0, 295)
-                    .mapToObj(i -> Op.setData(parent + "/k%03d".formatted(i), "bad".getBytes(UTF_8), -1))
-                    .toList());
+            (parent.endsWith("deploy") ? script : client)
+                    .multi(IntStream.range(0, 295)
+                            .mapToObj(i -> Op.setData(parent + "/k%03d".formatted(i), "bad".getBytes(UTF_8), -1))
+                            .toList());
         }
         script.delete("/accidents/deploy/k299", -1);
         createZnode(script, "/accidents/deploy/new", new byte[0]);

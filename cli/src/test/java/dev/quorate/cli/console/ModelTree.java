@@ -6,11 +6,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -19,6 +18,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 
 /** Sends writes to an ensemble, and applies them to a map and a log too. It shares no code with the undo. */
 final class ModelTree {
@@ -61,7 +61,15 @@ final class ModelTree {
         String id = "0x" + Long.toHexString(zxid) + "-" + index;
         Node before = after == null ? znodes.remove(path) : znodes.put(path, after);
         indexes.put(id, log.size());
-        log.add(new Change(id, clock.timeMs(zxid), "0x" + Long.toHexString(session.getSessionId()), path, data, acl, before, after));
+        log.add(new Change(
+                id,
+                clock.timeMs(zxid),
+                "0x" + Long.toHexString(session.getSessionId()),
+                path,
+                data,
+                acl,
+                before,
+                after));
     }
 
     /** @param reader the last number of an address in the ACL, which tells the ACLs apart */
@@ -119,7 +127,13 @@ final class ModelTree {
     }
 
     private void applyData(ZooKeeper session, int index, String path, String data) {
-        apply(session, index, path, true, false, new Node(data, get(path).reader(), get(path).ephemeral()));
+        apply(
+                session,
+                index,
+                path,
+                true,
+                false,
+                new Node(data, get(path).reader(), get(path).ephemeral()));
     }
 
     void setAcl(ZooKeeper session, String path) throws KeeperException, InterruptedException {
@@ -143,7 +157,9 @@ final class ModelTree {
 
     /** Returns the paths of a subtree, children before their parents. */
     List<String> subtree(String top) {
-        return znodes.descendingKeySet().stream().filter(path -> isIn(top, path)).toList();
+        return znodes.descendingKeySet().stream()
+                .filter(path -> isIn(top, path))
+                .toList();
     }
 
     Node get(String path) {

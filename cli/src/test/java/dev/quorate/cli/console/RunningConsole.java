@@ -72,11 +72,20 @@ final class RunningConsole implements AutoCloseable {
     /** Returns the selection of the newest delete or write in a subtree. */
     UndoSelection newest(String path) throws IOException, InterruptedException {
         var kinds = List.of("DELETE", "DELETE_CHILDREN", "SET_DATA");
-        return proposal(call("history", Map.of("path", path, "sinceMs", 0, "before", "", "kinds", kinds, "session", "")).at("/changes/0"));
+        return proposal(call("history", Map.of("path", path, "sinceMs", 0, "before", "", "kinds", kinds, "session", ""))
+                .at("/changes/0"));
     }
 
     static Map<String, ?> request(UndoSelection selection) {
-        return Map.of("path", selection.path(), "first", selection.first(), "last", selection.last(), "session", selection.session());
+        return Map.of(
+                "path",
+                selection.path(),
+                "first",
+                selection.first(),
+                "last",
+                selection.last(),
+                "session",
+                selection.session());
     }
 
     JsonNode preview(UndoSelection selection) throws IOException, InterruptedException {
@@ -89,7 +98,8 @@ final class RunningConsole implements AutoCloseable {
 
     /** Returns the request that confirms a preview. */
     static Map<String, ?> undo(JsonNode preview) {
-        return Map.of("plan", preview.get("plan"), "include", List.of(), "includeAll", false, "job", preview.get("plan"));
+        return Map.of(
+                "plan", preview.get("plan"), "include", List.of(), "includeAll", false, "job", preview.get("plan"));
     }
 
     /** Returns the code and the message of a call that must fail. */

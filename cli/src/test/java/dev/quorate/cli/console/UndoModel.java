@@ -34,7 +34,8 @@ final class UndoModel {
                 .filter(change -> place(change).equals("BETWEEN PATH_AND_SESSION"))
                 .toList();
         selected.forEach(change -> outcomes.put(change.path(), "EPHEMERAL"));
-        var byPath = selected.stream().filter(change -> !change.isEphemeral()).collect(Collectors.groupingBy(Change::path));
+        var byPath =
+                selected.stream().filter(change -> !change.isEphemeral()).collect(Collectors.groupingBy(Change::path));
         var wanted = new TreeMap<String, Node>();
         byPath.forEach((path, changes) -> {
             Node live = tree.znodes.get(path);
@@ -46,7 +47,10 @@ final class UndoModel {
             List<Change> ofData = changes.stream().filter(Change::affectsData).toList();
             List<Change> ofAcl = changes.stream().filter(Change::affectsAcl).toList();
             Node rest = live == null ? first : live;
-            var past = new Node(before(ofData, first, rest).data(), before(ofAcl, first, rest).reader(), false);
+            var past = new Node(
+                    before(ofData, first, rest).data(),
+                    before(ofAcl, first, rest).reader(),
+                    false);
             wanted.put(path, past);
             boolean changedSince = live == null
                     ? changes.getLast().after() != null
@@ -61,7 +65,9 @@ final class UndoModel {
             }
         });
         for (String path : Set.copyOf(writes.keySet())) {
-            for (String up = ModelTree.parent(path); !up.isEmpty() && !tree.znodes.containsKey(up); up = ModelTree.parent(up)) {
+            for (String up = ModelTree.parent(path);
+                    !up.isEmpty() && !tree.znodes.containsKey(up);
+                    up = ModelTree.parent(up)) {
                 writes.put(up, wanted.containsKey(up) ? requireNonNull(wanted.get(up)) : asAncestor(up));
             }
         }
@@ -105,10 +111,12 @@ final class UndoModel {
         } else if (compare(change, selection.last()) > 0) {
             zone = "AFTER";
         }
-        if (change.timeMs() < selection.first().timeMs() - 60_000 || change.timeMs() > selection.last().timeMs() + 60_000) {
+        if (change.timeMs() < selection.first().timeMs() - 60_000
+                || change.timeMs() > selection.last().timeMs() + 60_000) {
             return "";
         }
-        boolean hasSession = selection.session().isEmpty() || selection.session().equals(change.session());
+        boolean hasSession =
+                selection.session().isEmpty() || selection.session().equals(change.session());
         if (ModelTree.isIn(selection.path(), change.path())) {
             return zone + (hasSession ? " PATH_AND_SESSION" : " PATH");
         }

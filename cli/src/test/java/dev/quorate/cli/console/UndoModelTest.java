@@ -1,32 +1,30 @@
 package dev.quorate.cli.console;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.quorate.cli.console.ModelTree.Change;
+import dev.quorate.cli.backup.restore.UndoOutcome;
 import dev.quorate.cli.console.HistoryCalls.Boundary;
 import dev.quorate.cli.console.HistoryCalls.UndoSelection;
-import dev.quorate.cli.backup.restore.UndoOutcome;
-import java.util.HashSet;
-import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import static java.util.stream.Collectors.toSet;
+import dev.quorate.cli.console.ModelTree.Change;
 import dev.quorate.cli.console.ModelTree.Node;
 import dev.quorate.ensemble.InProcessEnsemble;
 import dev.quorate.testkit.SeededTest;
 import dev.quorate.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -93,7 +91,13 @@ class UndoModelTest {
         private final Accident accident;
         private final ModelTree tree;
 
-        Trial(long seed, PausedHistory clock, RacingRelay relay, RunningConsole console, Callable<ZooKeeper> newSession, ZooKeeper other)
+        Trial(
+                long seed,
+                PausedHistory clock,
+                RacingRelay relay,
+                RunningConsole console,
+                Callable<ZooKeeper> newSession,
+                ZooKeeper other)
                 throws Exception {
             this.random = new Random(new Random(seed).nextLong());
             this.relay = relay;
@@ -125,7 +129,8 @@ class UndoModelTest {
             if (random.nextBoolean()) {
                 undo(selection, preview(selection), false);
             }
-            assertThat(rows(accident.root)).noneMatch(each -> each.get("path").asText().contains("quorate"));
+            assertThat(rows(accident.root))
+                    .noneMatch(each -> each.get("path").asText().contains("quorate"));
         }
 
         private List<JsonNode> rows(String path) throws Exception {
@@ -145,7 +150,9 @@ class UndoModelTest {
             for (JsonNode row : rows(change.path())) {
                 UndoSelection selection = RunningConsole.proposal(row);
                 List<Change> selected = new UndoModel(tree, selection, path -> false).selected;
-                assertThat(selected).as("%s", row).hasSizeGreaterThanOrEqualTo(row.get("znodes").asInt());
+                assertThat(selected)
+                        .as("%s", row)
+                        .hasSizeGreaterThanOrEqualTo(row.get("znodes").asInt());
                 assertThat(selected.getFirst().boundary()).isEqualTo(selection.first());
                 assertThat(selected.getLast().boundary()).isEqualTo(selection.last());
                 if (selected.contains(change)) {
@@ -156,12 +163,15 @@ class UndoModelTest {
         }
 
         private UndoSelection covering() {
-            Set<String> sessions = accident.changes.stream().map(Change::session).collect(toSet());
+            Set<String> sessions =
+                    accident.changes.stream().map(Change::session).collect(toSet());
             return new UndoSelection(
                     accident.any(List.of(accident.app, accident.root)),
                     accident.changes.getFirst().boundary(),
                     accident.changes.getLast().boundary(),
-                    sessions.size() == 1 && random.nextBoolean() ? sessions.iterator().next() : "");
+                    sessions.size() == 1 && random.nextBoolean()
+                            ? sessions.iterator().next()
+                            : "");
         }
 
         private UndoSelection moved(UndoSelection old) {
@@ -200,9 +210,13 @@ class UndoModelTest {
         private static void checkAccount(JsonNode account, UndoModel model) {
             for (UndoOutcome outcome : UndoOutcome.values()) {
                 Set<String> paths = model.paths(outcome.name());
-                assertThat(account.at("/counts/" + outcome).asInt(-1)).as("%s %s in %s", outcome, paths, account).isEqualTo(paths.size());
+                assertThat(account.at("/counts/" + outcome).asInt(-1))
+                        .as("%s %s in %s", outcome, paths, account)
+                        .isEqualTo(paths.size());
                 if (outcome.isLeft()) {
-                    assertThat(account.at("/left/" + outcome)).map(JsonNode::asText).containsExactlyInAnyOrderElementsOf(paths);
+                    assertThat(account.at("/left/" + outcome))
+                            .map(JsonNode::asText)
+                            .containsExactlyInAnyOrderElementsOf(paths);
                 }
             }
         }
@@ -228,10 +242,12 @@ class UndoModelTest {
             }
             var shownCounts = new TreeMap<String, Long>();
             for (JsonNode tally : nearby.get("tallies")) {
-                String place = tally.get("zone").asText() + " " + tally.get("scope").asText();
+                String place =
+                        tally.get("zone").asText() + " " + tally.get("scope").asText();
                 shownCounts.put(place, tally.at("/all/changes").asLong());
                 if (!tally.get("losses").isNull()) {
-                    shownCounts.put(place + " losses", tally.at("/losses/changes").asLong());
+                    shownCounts.put(
+                            place + " losses", tally.at("/losses/changes").asLong());
                 }
             }
             assertThat(shownCounts).isEqualTo(counts);
@@ -239,7 +255,8 @@ class UndoModelTest {
             for (String list : List.of("before", "head", "tail", "after")) {
                 String zone = list.equals("head") || list.equals("tail") ? "BETWEEN" : list.toUpperCase(Locale.ROOT);
                 for (JsonNode entry : nearby.get(list)) {
-                    shown.add(entry.get("id").asText() + " " + entry.get("timeMs") + " " + entry.get("session").asText() + " " + zone + " "
+                    shown.add(entry.get("id").asText() + " " + entry.get("timeMs") + " "
+                            + entry.get("session").asText() + " " + zone + " "
                             + entry.get("scope").asText());
                 }
             }
@@ -255,18 +272,21 @@ class UndoModelTest {
             if (random.nextBoolean()) {
                 race(model);
             }
-            boolean recreatesQueue = model.writes.containsKey(accident.queue) && !tree.znodes.containsKey(accident.queue);
+            boolean recreatesQueue =
+                    model.writes.containsKey(accident.queue) && !tree.znodes.containsKey(accident.queue);
             var statsBefore = new TreeMap<String, Stat>();
             ModelTree.read(other, accident.root, new TreeMap<>(), statsBefore);
 
             JsonNode result = console.call(
-                    "undo", Map.of("plan", preview.get("plan"), "include", include, "includeAll", includeAll, "job", ""));
+                    "undo",
+                    Map.of("plan", preview.get("plan"), "include", include, "includeAll", includeAll, "job", ""));
 
             for (var write : model.writes.entrySet()) {
                 Node old = tree.znodes.get(write.getKey());
                 Node now = write.getValue();
                 boolean data = old == null || !old.data().equals(now.data());
-                tree.apply(other, tree.log.size(), write.getKey(), data, old == null || old.reader() != now.reader(), now);
+                tree.apply(
+                        other, tree.log.size(), write.getKey(), data, old == null || old.reader() != now.reader(), now);
             }
             var live = new TreeMap<String, Node>();
             var stats = new TreeMap<String, Stat>();
@@ -280,7 +300,9 @@ class UndoModelTest {
                     .as(path)
                     .returns(before.getMzxid(), Stat::getMzxid)
                     .returns(before.getAversion(), Stat::getAversion));
-            if (recreatesQueue && model.selected.stream().anyMatch(change -> change.path().equals(accident.queue) && change.after() == null)) {
+            if (recreatesQueue
+                    && model.selected.stream()
+                            .anyMatch(change -> change.path().equals(accident.queue) && change.after() == null)) {
                 checkCounter(model);
             }
             return result;
@@ -302,7 +324,10 @@ class UndoModelTest {
         private void race(UndoModel model) throws Exception {
             List<String> candidates = model.writes.keySet().stream()
                     .filter(path -> tree.znodes.containsKey(path)
-                            ? !tree.get(path).data().equals(requireNonNull(model.writes.get(path)).data())
+                            ? !tree.get(path)
+                                    .data()
+                                    .equals(requireNonNull(model.writes.get(path))
+                                            .data())
                             : tree.znodes.containsKey(ModelTree.parent(path)) && !path.equals(accident.queue))
                     .toList();
             if (candidates.isEmpty()) {
@@ -359,11 +384,17 @@ class UndoModelTest {
                     continue;
                 }
                 if (isFirst && before == null) {
-                    assertThat(now == null || !tree.children(path).isEmpty()).as("%s is gone, or an ancestor", path).isTrue();
+                    assertThat(now == null || !tree.children(path).isEmpty())
+                            .as("%s is gone, or an ancestor", path)
+                            .isTrue();
                 } else if (before != null && !created.contains(path)) {
                     assertThat(now).as(path).isNotNull();
-                    assertThat(!firstOfData || tree.get(path).data().equals(before.data())).as("the data of %s", path).isTrue();
-                    assertThat(!firstOfAcl || tree.get(path).reader() == before.reader()).as("the ACL of %s", path).isTrue();
+                    assertThat(!firstOfData || tree.get(path).data().equals(before.data()))
+                            .as("the data of %s", path)
+                            .isTrue();
+                    assertThat(!firstOfAcl || tree.get(path).reader() == before.reader())
+                            .as("the ACL of %s", path)
+                            .isTrue();
                 }
             }
         }

@@ -78,7 +78,10 @@ class UndoTest {
     /** Returns the counts that are not 0. */
     private static Map<String, Integer> counts(JsonNode previewOrResult) {
         var counts = new TreeMap<String, Integer>();
-        previewOrResult.at("/account/counts").properties().forEach(each -> counts.put(each.getKey(), each.getValue().asInt()));
+        previewOrResult
+                .at("/account/counts")
+                .properties()
+                .forEach(each -> counts.put(each.getKey(), each.getValue().asInt()));
         counts.values().removeIf(count -> count == 0);
         return counts;
     }
@@ -97,17 +100,22 @@ class UndoTest {
         UndoSelection selection = console.newest("/shop");
         assertThat(restore(selection)).isEqualTo(Map.of("UNREADABLE", 2));
 
-        try (var own = new RunningConsole(ensemble.cli().env("QUORATE_PASSWORD", "secret-password").start("ui", "--allow-writes", "--digest-user=shop"))) {
+        try (var own = new RunningConsole(ensemble.cli()
+                .env("QUORATE_PASSWORD", "secret-password")
+                .start("ui", "--allow-writes", "--digest-user=shop"))) {
             ensemble.cli().ok("tenant", "shop", "--max-znodes=2");
-            assertThat(own.failure("undo", undo(own.preview(selection)))).contains("Nothing was restored", "exceeds its limit");
+            assertThat(own.failure("undo", undo(own.preview(selection))))
+                    .contains("Nothing was restored", "exceeds its limit");
             ensemble.cli().ok("tenant", "shop", "--max-znodes=3");
             assertThat(counts(own.call("undo", undo(own.preview(selection))))).isEqualTo(Map.of("RESTORED", 2));
             assertThat(shop.exists("/shop/carts/1", false)).isNotNull();
         }
 
         ensemble.cli().ok("tenant", "shop", "--delete", "--delete-data", "--yes");
-        try (var root = new RunningConsole(ensemble.cli().start("ui", "--allow-writes", "--digest-user=super", "--password-file=" + superPassword))) {
-            assertThat(root.failure("undo", undo(root.preview(selection)))).contains("Nothing was restored", "of tenant shop");
+        try (var root = new RunningConsole(ensemble.cli()
+                .start("ui", "--allow-writes", "--digest-user=super", "--password-file=" + superPassword))) {
+            assertThat(root.failure("undo", undo(root.preview(selection))))
+                    .contains("Nothing was restored", "of tenant shop");
         }
         assertThat(client.exists("/shop", false)).isNull();
     }
@@ -165,11 +173,16 @@ class UndoTest {
         for (String path : List.of("/orphans/a/1", "/orphans/a/2", "/orphans/b/1")) {
             createZnode(client, path, EMPTY);
         }
-        client.multi(List.of(Op.delete("/orphans/a/1", -1), Op.setData("/orphans/a/2", new byte[1], -1), Op.delete("/orphans/b/1", -1)));
-        JsonNode preview = console.preview(new UndoSelection("/orphans", console.newest("/orphans/a/1").first(), FUTURE, ""));
+        client.multi(List.of(
+                Op.delete("/orphans/a/1", -1),
+                Op.setData("/orphans/a/2", new byte[1], -1),
+                Op.delete("/orphans/b/1", -1)));
+        JsonNode preview = console.preview(
+                new UndoSelection("/orphans", console.newest("/orphans/a/1").first(), FUTURE, ""));
         ZKUtil.deleteRecursive(client, "/orphans/a");
 
-        assertThat(counts(console.call("undo", undo(preview)))).isEqualTo(Map.of("RESTORED", 1, "CHANGED_AFTER_PREVIEW", 2));
+        assertThat(counts(console.call("undo", undo(preview))))
+                .isEqualTo(Map.of("RESTORED", 1, "CHANGED_AFTER_PREVIEW", 2));
         assertThat(client.getChildren("/orphans", false)).containsExactly("b");
     }
 
@@ -219,8 +232,10 @@ class UndoTest {
     @Test
     void impossibleSelectionIsRefused() throws Exception {
         var start = new Boundary("", 0);
-        assertThat(console.failure("preview-undo", request(new UndoSelection("/", FUTURE, start, "")))).contains("ends before it starts");
-        assertThat(console.failure("preview-undo", request(new UndoSelection("/zookeeper/quota", start, FUTURE, "")))).contains("belongs to the ensemble");
+        assertThat(console.failure("preview-undo", request(new UndoSelection("/", FUTURE, start, ""))))
+                .contains("ends before it starts");
+        assertThat(console.failure("preview-undo", request(new UndoSelection("/zookeeper/quota", start, FUTURE, ""))))
+                .contains("belongs to the ensemble");
     }
 
     @Test
@@ -234,20 +249,26 @@ class UndoTest {
             UndoSelection early = own.newest("/purged");
             assertThat(own.preview(early).get("logStartMs").isNull()).isTrue();
 
-            // A member keeps 64 MiB of its log, and purges only whole segments of that size.
-            for (int i = 0; i < 140; i++) {
+            // A member purges its first segment of 64 MiB only when it has filled two more.
+            for (int i = 0; i < 210; i++) {
                 writer.setData("/purged", new byte[1_000_000], -1);
             }
-            var query = Map.of("path", "/other", "sinceMs", 0, "before", "", "kinds", List.of("SET_DATA"), "session", "");
+            var query =
+                    Map.of("path", "/other", "sinceMs", 0, "before", "", "kinds", List.of("SET_DATA"), "session", "");
             await().atMost(InProcessEnsemble.LIMIT).untilAsserted(() -> {
                 for (int i = 0; i < 10; i++) {
                     writer.setData("/purged", new byte[2], -1);
                 }
-                assertThat(own.call("history", query).get("logStartMs").asLong()).isGreaterThan(early.first().timeMs());
+                assertThat(own.call("history", query).get("logStartMs").asLong())
+                        .isGreaterThan(early.first().timeMs());
             });
-            assertThat(own.failure("preview-undo", request(early))).startsWith("NOT_FOUND").contains("backup");
-            var byTime = new UndoSelection("/purged", new Boundary("", early.first().timeMs()), FUTURE, early.session());
-            assertThat(own.preview(byTime).get("logStartMs").asLong()).isGreaterThan(early.first().timeMs());
+            assertThat(own.failure("preview-undo", request(early)))
+                    .startsWith("NOT_FOUND")
+                    .contains("backup");
+            var byTime =
+                    new UndoSelection("/purged", new Boundary("", early.first().timeMs()), FUTURE, early.session());
+            assertThat(own.preview(byTime).get("logStartMs").asLong())
+                    .isGreaterThan(early.first().timeMs());
         }
     }
 }

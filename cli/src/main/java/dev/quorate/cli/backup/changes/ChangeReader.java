@@ -2,8 +2,8 @@ package dev.quorate.cli.backup.changes;
 
 import dev.quorate.cli.backup.changes.ZnodeChange.Kind;
 import dev.quorate.cli.znode.ZnodePath;
-import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.offline.LoggedTxn;
+import dev.quorate.ensemble.tree.model.Txn;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -9,12 +9,25 @@ package dev.quorate.cli.backup.changes;
  * @param selected whether the reader has looked for one of them
  * @param otherSession another session that was deleting below them at the time, or 0
  */
-record Deletes(long znodes, long persistent, Position first, long undoZxid, long firstMs, boolean selected, long otherSession) {
+record Deletes(
+        long znodes,
+        long persistent,
+        Position first,
+        long undoZxid,
+        long firstMs,
+        boolean selected,
+        long otherSession) {
     static final Deletes NONE = new Deletes(0, 0, Position.END, Long.MAX_VALUE, Long.MAX_VALUE, false, 0);
 
     static Deletes of(Operation delete, boolean selected) {
         return new Deletes(
-                1, delete.isEphemeral() ? 0 : 1, delete.position(), delete.logged().previousZxid(), delete.timeMs(), selected, 0);
+                1,
+                delete.isEphemeral() ? 0 : 1,
+                delete.position(),
+                delete.logged().previousZxid(),
+                delete.timeMs(),
+                selected,
+                0);
     }
 
     Deletes plus(Deletes other) {

@@ -17,7 +17,8 @@ final class LiveContents {
     private LiveContents() {}
 
     /** The result lacks the znodes that are missing, or may not be read. */
-    static Map<String, Content> read(ZooKeeper client, List<String> paths) throws KeeperException, InterruptedException {
+    static Map<String, Content> read(ZooKeeper client, List<String> paths)
+            throws KeeperException, InterruptedException {
         var contents = new HashMap<String, Content>();
         var reads = new Pipeline();
         for (String path : paths) {

@@ -1,6 +1,5 @@
 package dev.quorate.cli.backup.restore;
 
-import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.cli.backup.restore.ContentComparison.Outcome;
 import dev.quorate.cli.backup.restore.RestorePlan.Creation;
 import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
@@ -12,6 +11,7 @@ import dev.quorate.cli.terminal.Progress;
 import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import java.util.ArrayList;
 import java.util.List;

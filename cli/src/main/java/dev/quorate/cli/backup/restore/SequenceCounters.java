@@ -1,6 +1,5 @@
 package dev.quorate.cli.backup.restore;
 
-import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.cli.connect.MultiReadClient;
 import dev.quorate.cli.connect.MultiReadClient.Kind;
 import dev.quorate.cli.connect.MultiReadClient.Result;
@@ -11,6 +10,7 @@ import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.BatchedWrites;
 import dev.quorate.cli.znode.Pipeline;
 import dev.quorate.cli.znode.ZnodePath;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import java.util.ArrayList;
 import java.util.Comparator;

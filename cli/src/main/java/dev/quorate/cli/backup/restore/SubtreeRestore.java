@@ -1,6 +1,5 @@
 package dev.quorate.cli.backup.restore;
 
-import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.cli.backup.restore.RestorePlan.Creation;
 import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
 import dev.quorate.cli.backup.restore.SequenceCounters.Behind;
@@ -16,6 +15,7 @@ import dev.quorate.cli.terminal.Units;
 import dev.quorate.cli.znode.BatchedReads;
 import dev.quorate.cli.znode.BatchedWrites;
 import dev.quorate.cli.znode.Pipeline;
+import dev.quorate.ensemble.offline.OfflineTree;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -99,7 +99,13 @@ public final class SubtreeRestore {
      * @param overwrite whether existing znodes get the backup's data and ACL
      */
     public static SubtreeRestore prepare(
-            OfflineTree tree, ZooKeeper client, Denials live, String from, String to, boolean overwrite, Feedback feedback)
+            OfflineTree tree,
+            ZooKeeper client,
+            Denials live,
+            String from,
+            String to,
+            boolean overwrite,
+            Feedback feedback)
             throws InterruptedException {
         try (var progress = feedback.progress("Checking znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
             RestorePlan plan = RestorePlanner.plan(tree, client, from, to, overwrite, progress);
@@ -261,7 +267,8 @@ public final class SubtreeRestore {
             String bound = cause.exitCode() == ExitCode.UNREACHABLE ? "at least " : "";
             throw new CliException(
                     cause.exitCode(), "Stopped after " + bound + tally() + ". " + cause.getMessage() + REPEAT, first);
-        } else if (created.get() + createdByOthers.get() + overwritten.get() + skipped.cardinality() - skippedBefore < total) {
+        } else if (created.get() + createdByOthers.get() + overwritten.get() + skipped.cardinality() - skippedBefore
+                < total) {
             throw new CliException(ExitCode.FAILED, "Stopped after " + tally() + REPEAT);
         } else if (existing == Existing.OVERWRITE && createdByOthers.get() > 0) {
             throw new CliException(

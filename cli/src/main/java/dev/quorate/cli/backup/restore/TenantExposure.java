@@ -1,6 +1,8 @@
 package dev.quorate.cli.backup.restore;
 
 import dev.quorate.admin.TenantsResponse;
+import dev.quorate.cli.backup.restore.RestorePlan.Creation;
+import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
 import dev.quorate.cli.connect.Denials;
 import dev.quorate.cli.terminal.Units;
 import dev.quorate.cli.znode.ZnodePath;
@@ -11,14 +13,12 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Tenant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.HashMap;
-import java.util.Collection;
-import java.util.stream.Stream;
-import dev.quorate.cli.backup.restore.RestorePlan.Creation;
-import dev.quorate.cli.backup.restore.RestorePlan.Overwrite;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +80,8 @@ public final class TenantExposure {
                 });
         var exposed = new ArrayList<String>();
         for (var entry : open.entrySet()) {
-            String top = entry.getValue().stream().reduce(ZnodePath::commonAncestor).orElseThrow();
+            String top =
+                    entry.getValue().stream().reduce(ZnodePath::commonAncestor).orElseThrow();
             if (!live.belongsToTenant(top)) {
                 exposed.add(describe(entry.getValue().size(), entry.getKey(), top));
             }

@@ -127,7 +127,8 @@ public final class Undo {
         return new Account(counts, left);
     }
 
-    private static void count(UndoOutcome outcome, String path, Map<UndoOutcome, Long> counts, Map<UndoOutcome, List<String>> left) {
+    private static void count(
+            UndoOutcome outcome, String path, Map<UndoOutcome, Long> counts, Map<UndoOutcome, List<String>> left) {
         if (counts.merge(outcome, 1L, Long::sum) <= MAX_NAMED && outcome.isLeft()) {
             left.computeIfAbsent(outcome, unused -> new ArrayList<>()).add(path);
         }
@@ -143,7 +144,10 @@ public final class Undo {
                 .toList();
         Map<String, Content> present = LiveContents.read(
                 client,
-                listed.stream().filter(node -> !node.missing).map(node -> node.path).toList());
+                listed.stream()
+                        .filter(node -> !node.missing)
+                        .map(node -> node.path)
+                        .toList());
         return listed.stream()
                 .map(node -> new Write(
                         node.path,
@@ -200,10 +204,12 @@ public final class Undo {
         var restore = SubtreeRestore.prepare(
                 plan, client, tenants.isEmpty() ? null : live, Existing.OVERWRITE_IF_UNCHANGED, feedback);
         try {
-            List<String> remarks = restore.run().describeCountersSkipped().stream().toList();
+            List<String> remarks =
+                    restore.run().describeCountersSkipped().stream().toList();
             return new Result(account(planner, restore, UndoOutcome.NOT_REACHED), null, remarks);
         } catch (CliException stopped) {
-            UndoOutcome rest = stopped.exitCode() == ExitCode.UNREACHABLE ? UndoOutcome.UNKNOWN : UndoOutcome.NOT_REACHED;
+            UndoOutcome rest =
+                    stopped.exitCode() == ExitCode.UNREACHABLE ? UndoOutcome.UNKNOWN : UndoOutcome.NOT_REACHED;
             return new Result(account(planner, restore, rest), stopped.getMessage(), List.of());
         }
     }

@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The earlier states of the selected znodes and of their ancestors, each compared with the live znode. It only reads. */
 final class UndoTree {
-    private static final Comparator<Node> BY_CREATION = Comparator.comparingLong(
-                    (Node node) -> node.past.state().czxid())
-            .thenComparing(node -> node.path);
+    private static final Comparator<Node> BY_CREATION =
+            Comparator.comparingLong((Node node) -> node.past.state().czxid()).thenComparing(node -> node.path);
 
     /** Depth first, and siblings in the order of their creation. */
     final List<Node> nodes = new ArrayList<>();
@@ -138,7 +137,8 @@ final class UndoTree {
             Node parent = path.equals(ZnodePath.ROOT) ? null : add(ZnodePath.parent(path), changes, byPath);
             SelectedZnode selected = changes.znodes().get(path);
             ZnodeState asAncestor = changes.ancestors().get(path);
-            ZnodeState state = selected == null ? null : selected.past(asAncestor == null ? 0 : asAncestor.createdChildren());
+            ZnodeState state =
+                    selected == null ? null : selected.past(asAncestor == null ? 0 : asAncestor.createdChildren());
             if (state == null) {
                 state = Objects.requireNonNull(asAncestor);
             }

@@ -1,6 +1,5 @@
 package dev.quorate.cli.backup.restore;
 
-import dev.quorate.ensemble.offline.OfflineTree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +17,7 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.znode.AclText;
 import dev.quorate.cli.znode.Subtrees;
 import dev.quorate.ensemble.InProcessEnsemble;
+import dev.quorate.ensemble.offline.OfflineTree;
 import dev.quorate.testkit.EmbeddedZooKeeper;
 import dev.quorate.testkit.RawClient;
 import dev.quorate.testkit.Relay;
@@ -113,8 +113,7 @@ class BatchedRestoreTest {
             var live = new Denials(client, "", "as the superuser", new KnownTenants(() -> {
                 throw CliException.usage("There is no admin token");
             }));
-            OfflineTree tree =
-                    StoredBackup.read(location, null, terminal).tree();
+            OfflineTree tree = StoredBackup.read(location, null, terminal).tree();
             return SubtreeRestore.prepare(tree, client, live, top, top, overwrite, terminal);
         }
     }

@@ -107,13 +107,7 @@ class SubtreeRestoreTest {
             });
             var live = new Denials(client, "", "as the superuser", tenants);
             return SubtreeRestore.prepare(
-                    StoredBackup.read(location, null, terminal).tree(),
-                    client,
-                    live,
-                    path,
-                    path,
-                    overwrite,
-                    feedback);
+                    StoredBackup.read(location, null, terminal).tree(), client, live, path, path, overwrite, feedback);
         }
     }
 

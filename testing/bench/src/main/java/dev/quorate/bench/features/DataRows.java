@@ -272,7 +272,8 @@ final class DataRows {
         try (var console = new Console(lab, lab.quorate())) {
             var row = console.call("history", query).requiredAt("/changes/0");
             // A comparison also runs this against 0.10.0, whose console takes a row instead of a selection.
-            var choice = new HashMap<String, Object>(Map.of("session", row.requiredAt("/author/session").asText()));
+            var choice = new HashMap<String, Object>(
+                    Map.of("session", row.requiredAt("/author/session").asText()));
             var confirmation = new HashMap<String, Object>(Map.of("job", "undo"));
             boolean selects = row.has("firstId");
             if (selects) {
@@ -281,7 +282,8 @@ final class DataRows {
                 choice.put("last", Map.of("id", row.required("id"), "timeMs", row.required("timeMs")));
                 confirmation.putAll(Map.of("include", List.of(), "includeAll", false));
             } else {
-                choice.putAll(Map.of("id", row.required("id"), "fromMs", row.required("firstTimeMs"), "withEarlier", false));
+                choice.putAll(
+                        Map.of("id", row.required("id"), "fromMs", row.required("firstTimeMs"), "withEarlier", false));
                 confirmation.put("overwrite", false);
             }
             String restored = "/account/counts/RESTORED";
@@ -289,11 +291,15 @@ final class DataRows {
                 return console.time(
                         "preview-undo",
                         choice,
-                        preview -> preview.at(selects ? restored : "/counts/missing").asInt() == UNDONE);
+                        preview -> preview.at(selects ? restored : "/counts/missing")
+                                        .asInt()
+                                == UNDONE);
             }
             confirmation.put("plan", console.call("preview-undo", choice).required("plan"));
             return console.time(
-                    "undo", confirmation, undone -> undone.at(selects ? restored : "/created").asInt() == UNDONE);
+                    "undo",
+                    confirmation,
+                    undone -> undone.at(selects ? restored : "/created").asInt() == UNDONE);
         }
     }
 
