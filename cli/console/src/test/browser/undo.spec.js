@@ -30,13 +30,13 @@ test('the jobs that were done come back only on request', async ({ page, writabl
   await press(page, 'Select them too');
   await expect(page.getByRole('button', { name: 'Restore 6 znodes' })).toBeEnabled();
   await page
-    .locator('.boundaries li', { hasText: /delete.*job-0000000002/ })
+    .locator('.boundaries li', { hasText: /delete.*job-0000000001/ })
     .getByText('Start here')
     .click();
-  await press(page, 'Restore 4 znodes');
-  await expect(page.getByText('Restored 4 znodes')).toBeVisible();
+  await press(page, 'Restore 5 znodes');
+  await expect(page.getByText('Restored 5 znodes')).toBeVisible();
   const { children } = await call(page, 'children', { path: '/accidents/queue', filter: '', offset: 0, reveal: '' });
-  expect(children.map(({ name }) => name.at(-1))).toEqual(['2', '3', '4']);
+  expect(children.map(({ name }) => name.at(-1))).toEqual(['1', '2', '3', '4']);
 });
 
 test('one write of a deploy leads to all of it, and to the znode that it created', async ({ page, writable }) => {
