@@ -236,7 +236,7 @@ final class HistoryCalls {
         }
         Selection.Boundary first = parse(request.first());
         Selection.Boundary last = parse(request.last());
-        if (first.position() == null || last.position() == null
+        if ((first.position() == null || last.position() == null)
                 ? first.timeMs() > last.timeMs()
                 : first.position().compareTo(last.position()) > 0) {
             throw CliException.usage("The selection ends before it starts");
