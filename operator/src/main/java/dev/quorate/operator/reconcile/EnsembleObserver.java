@@ -1,5 +1,6 @@
 package dev.quorate.operator.reconcile;
 
+import dev.quorate.operator.plan.DesiredStates;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.act.Nodes;
@@ -345,7 +346,7 @@ final class EnsembleObserver {
 
     private List<HasMetadata> objects(
             ObservedState observed, Ensemble ensemble, SecretCache secrets, ClusterIdentity identity) {
-        DesiredState desired = Diagnosis.desired(observed, identity, Membership.of(observed, identity));
+        DesiredState desired = DesiredStates.of(observed, identity, Membership.of(observed, identity));
         var objects = new ArrayList<>(observed.objects());
         Stream.concat(desired.prerequisites().stream(), desired.supportingObjects(1).stream())
                 .filter(expected -> objects.stream()

@@ -1,5 +1,6 @@
 package dev.quorate.operator.forecast;
 
+import dev.quorate.operator.plan.DesiredStates;
 import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRollout;
@@ -102,7 +103,7 @@ final class SimulatedCluster implements StepExecutor.Generator {
 
     private void assumeOtherObjects(ObservedState observed, ClusterIdentity identity) {
         Membership membership = Membership.of(observed, identity);
-        DesiredState desired = Diagnosis.desired(observed, identity, membership);
+        DesiredState desired = DesiredStates.of(observed, identity, membership);
         desired.prerequisites().forEach(objects::put);
         desired.supportingObjects(membership.voters().size()).forEach(objects::put);
         objects.put(desired.binding());

@@ -1,5 +1,12 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.step.RuleName;
+import dev.quorate.operator.plan.storage.RestoreRules;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import static dev.quorate.operator.plan.Rule.Property.ALSO_BESIDE_FOREIGN_OBJECT;
+import static dev.quorate.operator.plan.Rule.Property.ALSO_WITHOUT_CREDENTIALS;
+import static dev.quorate.operator.plan.Rule.Property.ALSO_DURING_RESTORE;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
@@ -22,7 +29,34 @@ import java.util.stream.Stream;
  * applies, running members are left alone.
  */
 final class Blockers {
+    /**
+     * Each of these stops the rules of the {@link Planner}, except those with its property or ALSO_ON_INVALID_SPEC. Those with a property
+     * come last, so they apply only if the identity is known and the PVCs are the ensemble's.
+     */
+    static final List<Blocker> ALL = List.of(
+            new Blocker(RuleName.INVALID_SPEC, Blockers::invalidSpec),
+            new Blocker(RuleName.CLAIMS_DISAGREE, Blockers::pvcsDisagree),
+            new Blocker(RuleName.DATA_LOST, Blockers::dataLost),
+            new Blocker(RuleName.FOREIGN_OBJECT, ForeignObjects::stoppingRepairs),
+            new Blocker(RuleName.RESTORE, RestoreRules::otherData),
+            new Blocker(RuleName.RESTORE, RestoreRules::unfinished, ALSO_DURING_RESTORE),
+            new Blocker(RuleName.CREDENTIALS_INCOMPLETE, Blockers::credentialsIncomplete, ALSO_WITHOUT_CREDENTIALS),
+            new Blocker(RuleName.FOREIGN_OBJECT, ForeignObjects::problem, ALSO_BESIDE_FOREIGN_OBJECT));
+
+    /** A named check for a problem that stops the rules, except those that have the exempt property. */
+    record Blocker(
+            RuleName name, Function<ObservedState, Optional<Problem>> check, Rule.@Nullable Property exempt) {
+        Blocker(RuleName name, Function<ObservedState, Optional<Problem>> check) {
+            this(name, check, null);
+        }
+    }
+
     private Blockers() {}
+
+    /** Returns the problem of the first blocker that applies. */
+    static Optional<Problem> first(ObservedState observed) {
+        return ALL.stream().flatMap(blocker -> blocker.check().apply(observed).stream()).findFirst();
+    }
 
     static Optional<Problem> invalidSpec(ObservedState observed) {
         List<String> problems = Stream.concat(

@@ -36,7 +36,7 @@ public final class CordonHold {
      * @param isTiedToCordonedNode reads the API server, so it is asked only about a Pod that is next to be evicted
      */
     public static ObservedState addTo(ObservedState requested, Predicate<ObservedPod> isTiedToCordonedNode) {
-        ObservedState observed = Planner.applicable(requested);
+        ObservedState observed = Gates.apply(requested);
         var troubles = new TreeMap<>(requested.planningInputs().nodes().troubles());
         IdentityResolver.of(observed).stream()
                 .flatMap(identity -> nextToEvict(observed, Membership.of(observed, identity)))

@@ -50,9 +50,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the problems of an ensemble, most severe first. */
 public final class Diagnosis {
-    /** How long a member may search for the leader before it is reported. A healthy start takes less. */
-    static final long CUT_OFF_MS = 30_000;
-
     private Diagnosis() {}
 
     /** Returns everything that is wrong or unfinished. The list is empty for a healthy, settled ensemble. */
@@ -64,7 +61,7 @@ public final class Diagnosis {
     public static List<Problem> advice(ObservedState observed) {
         return Stream.of(
                         RestoreStaging.ignored(observed),
-                        desired(observed).flatMap(desired -> PlacementAdvice.of(observed, desired)),
+                        DesiredStates.of(observed).flatMap(desired -> PlacementAdvice.of(observed, desired)),
                         VolumeRules.oversized(observed))
                 .flatMap(Optional::stream)
                 .toList();
@@ -73,7 +70,7 @@ public final class Diagnosis {
     /** Returns {@code status.tls}, or null if the ensemble has nothing to do with TLS. */
     public static @Nullable TlsStatus tls(ObservedState observed) {
         return ObservedTls.needsCertificate(observed)
-                ? TlsProgress.status(observed, Planner.applicable(observed))
+                ? TlsProgress.status(observed, Gates.apply(observed))
                 : null;
     }
 
@@ -89,9 +86,9 @@ public final class Diagnosis {
         if (switching.isPresent()) {
             return List.of(switching.get());
         }
-        ObservedState observed = Planner.applicable(requested);
+        ObservedState observed = Gates.apply(requested);
         var problems = new ArrayList<Problem>();
-        Planner.blockingProblem(observed).ifPresent(problems::add);
+        Blockers.first(observed).ifPresent(problems::add);
         InPlaceRestore.preparing(requested).ifPresent(problems::add);
         MetadataRules.problem(observed).ifPresent(problems::add);
         if (RestoreRules.unfinished(observed).isPresent()) {
@@ -113,10 +110,9 @@ public final class Diagnosis {
             TreeSizeRules.full(observed, membership).ifPresent(problems::add);
             OptionalObjects.foreign(requested).ifPresent(problems::add);
             DefaultPolicy.problem(observed).ifPresent(problems::add);
-            AuthSecretGate.problem(requested).ifPresent(problems::add);
-            MemoryLimitGate.problem(requested).ifPresent(problems::add);
+            
             CredentialRotation.problem(observed).ifPresent(problems::add);
-            problems.addAll(TlsProgress.problems(requested, observed));
+            problems.addAll(Gates.problems(requested, observed));
             problems.addAll(PendingChanges.of(observed, membership));
             AddressRules.problem(observed, membership).ifPresent(problems::add);
             LeaderPreference.problem(observed, membership).ifPresent(problems::add);
@@ -179,7 +175,7 @@ public final class Diagnosis {
     private static Optional<Problem> newcomer(ObservedState observed, ClusterIdentity identity, int id) {
         ObservedPod pod = observed.pods().get(id);
         boolean late = pod != null
-                && pod.status().unreadyMs() > CUT_OFF_MS
+                && pod.status().unreadyMs() > ExpectedDowntime.CUT_OFF_MS
                 && observed.report(id)
                         .filter(report -> report.election().leader() != 0)
                         .isEmpty();
@@ -304,7 +300,7 @@ public final class Diagnosis {
                     pod.name() + " is excluded from the quorum: " + PodCauses.exclusionCause(exclusion)
                             + PeerCauses.describe(observed, pod.id())));
         }
-        if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS && !pod.terminating()) {
+        if (observed.planningInputs().cutOffMs(pod.id()) > ExpectedDowntime.CUT_OFF_MS && !pod.terminating()) {
             return Optional.of(notReady(observed, pod.id(), PodCauses.cutOff(observed, pod)));
         }
         if (!observed.isReady(pod.id())) {
@@ -337,24 +333,5 @@ public final class Diagnosis {
                                 && report.election().leader() == 0
                                 && report.election().exclusionReason() == null)
                         .isPresent();
-    }
-
-    /** Returns the desired state, or empty if the ensemble's identity cannot be determined. */
-    static Optional<DesiredState> desired(ObservedState observed) {
-        return IdentityResolver.of(observed)
-                .map(identity -> desired(observed, identity, Membership.of(observed, identity)));
-    }
-
-    /** Returns the desired state of an ensemble whose identity is known. */
-    public static DesiredState desired(ObservedState observed, ClusterIdentity identity, Membership membership) {
-        return new DesiredState(
-                observed.names(),
-                observed.owner(),
-                observed.spec(),
-                identity,
-                observed.isBootstrapped() ? membership.all() : identity.initialMembers(),
-                LogVolumeRules.members(observed),
-                observed.hasFullMemoryRequest(),
-                observed.ensemble().defaults());
     }
 }

@@ -17,6 +17,9 @@ final class ExpectedDowntime {
     /** Twice the time that a member's Pod has to stop once it no longer serves. */
     static final long STOP_MS = 60_000;
 
+    /** How long a member may search for the leader before it is reported. A healthy start takes less. */
+    static final long CUT_OFF_MS = 30_000;
+
     /** How long a starting member may report that it is excluded from the quorum. */
     private static final long EXCLUDED_MS = 30_000;
 
@@ -68,7 +71,7 @@ final class ExpectedDowntime {
                 && !silent
                 && pod.status().exitCode() == null
                 && !pod.crashing()
-                && observed.planningInputs().cutOffMs(id) <= Diagnosis.CUT_OFF_MS
+                && observed.planningInputs().cutOffMs(id) <= CUT_OFF_MS
                 && Math.max(downMs, pod.status().unreadyMs()) < limitMs;
     }
 

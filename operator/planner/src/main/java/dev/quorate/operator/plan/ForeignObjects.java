@@ -55,7 +55,7 @@ final class ForeignObjects {
     }
 
     private static Stream<HasMetadata> sharedObjects(ObservedState observed) {
-        Stream<HasMetadata> generated = Diagnosis.desired(observed).stream()
+        Stream<HasMetadata> generated = DesiredStates.of(observed).stream()
                 .flatMap(desired ->
                         Stream.of(desired.prerequisites(), desired.supportingObjects(1), List.of(desired.binding())))
                 .flatMap(List::stream)

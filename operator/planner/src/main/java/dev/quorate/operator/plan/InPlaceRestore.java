@@ -54,7 +54,7 @@ final class InPlaceRestore {
     }
 
     private static DesiredState desired(ObservedState observed, ClusterIdentity identity) {
-        return Diagnosis.desired(observed, identity, Membership.of(observed, identity));
+        return DesiredStates.of(observed, identity, Membership.of(observed, identity));
     }
 
     /** Returns the new member's PVC while the switch is under way. No other rule may then start a member. */

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.Blockers.Blocker;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_BESIDE_FOREIGN_OBJECT;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_DURING_RESTORE;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_IN_HIBERNATION;
@@ -97,20 +98,6 @@ public final class Planner {
             podRule(RuleName.PUBLISH_CA, CertificateUpdate::publish, DISPENSABLE),
             podRule(RuleName.UPDATE_CERTIFICATE, CertificateUpdate::next, DISPENSABLE),
             podRule(RuleName.AWAIT_CLIENTS, ClientPortGate::record, DISPENSABLE));
-
-    /**
-     * Each of these stops all rules below, except those with its property or ALSO_ON_INVALID_SPEC. Those with a property
-     * come last, so they apply only if the identity is known and the PVCs are the ensemble's.
-     */
-    private static final List<Blocker> BLOCKERS = List.of(
-            new Blocker(RuleName.INVALID_SPEC, Blockers::invalidSpec),
-            new Blocker(RuleName.CLAIMS_DISAGREE, Blockers::pvcsDisagree),
-            new Blocker(RuleName.DATA_LOST, Blockers::dataLost),
-            new Blocker(RuleName.FOREIGN_OBJECT, ForeignObjects::stoppingRepairs),
-            new Blocker(RuleName.RESTORE, RestoreRules::otherData),
-            new Blocker(RuleName.RESTORE, RestoreRules::unfinished, ALSO_DURING_RESTORE),
-            new Blocker(RuleName.CREDENTIALS_INCOMPLETE, Blockers::credentialsIncomplete, ALSO_WITHOUT_CREDENTIALS),
-            new Blocker(RuleName.FOREIGN_OBJECT, ForeignObjects::problem, ALSO_BESIDE_FOREIGN_OBJECT));
 
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
     private static final List<Rule<Rule.Input>> IDENTITY = List.of(
@@ -227,14 +214,6 @@ public final class Planner {
             .flatMap(List::stream)
             .toList();
 
-    /** A named check for a problem that stops the rules, except those that have the exempt property. */
-    private record Blocker(
-            RuleName name, Function<ObservedState, Optional<Problem>> check, Rule.@Nullable Property exempt) {
-        Blocker(RuleName name, Function<ObservedState, Optional<Problem>> check) {
-            this(name, check, null);
-        }
-    }
-
     private Planner() {}
 
     /** Returns the next step. */
@@ -248,7 +227,7 @@ public final class Planner {
      * @param refused the names of the rules whose steps were refused
      */
     public static Decision plan(ObservedState requested, Set<RuleName> refused) {
-        ObservedState observed = applicable(requested);
+        ObservedState observed = Gates.apply(requested);
         return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), observed)
                 .or(() -> planRestore(requested, refused))
                 .or(() -> planHibernation(observed, refused))
@@ -257,11 +236,6 @@ public final class Planner {
                 .or(() -> planWhileBlocked(observed, refused))
                 .or(() -> evaluate(observed, refused, rule -> true))
                 .orElseGet(() -> waitOrDone(requested));
-    }
-
-    /** Returns the observed state with the spec that members can be given now, on the way to the requested one. */
-    static ObservedState applicable(ObservedState requested) {
-        return TlsRollout.apply(MemoryLimitGate.apply(AuthSecretGate.apply(requested)));
     }
 
     /** PVCs that disagree may belong to another ensemble, and so may their Pods. */
@@ -288,7 +262,7 @@ public final class Planner {
 
     /** Returns the feature level that is due. Whenever {@link #plan} would raise the level, the result is present. */
     public static Optional<Integer> dueLevel(ObservedState requested) {
-        ObservedState observed = applicable(requested);
+        ObservedState observed = Gates.apply(requested);
         return IdentityResolver.of(observed)
                 .map(identity -> Membership.of(observed, identity))
                 .filter(membership -> FeatureLevelRules.isDue(observed, membership))
@@ -302,19 +276,12 @@ public final class Planner {
                 .anyMatch(rule -> rule.name().equals(name) && rule.is(DISPENSABLE));
     }
 
-    /** Returns the problem of the first blocker that applies. */
-    static Optional<Problem> blockingProblem(ObservedState observed) {
-        return BLOCKERS.stream()
-                .flatMap(blocker -> blocker.check().apply(observed).stream())
-                .findFirst();
-    }
-
     /** No blocker keeps the members from stopping, and no other rule may start them. */
     private static Optional<Decision> planHibernation(ObservedState observed, Set<RuleName> refused) {
         if (!Hibernation.isRequested(observed)) {
             return Optional.empty();
         }
-        Optional<Decision> upkeep = blockingProblem(observed).isPresent()
+        Optional<Decision> upkeep = Blockers.first(observed).isPresent()
                 ? Optional.empty()
                 : evaluate(observed, refused, rule -> rule.is(ALSO_IN_HIBERNATION));
         return upkeep.or(() -> Hibernation.stop(observed).map(step -> new Decision(RuleName.HIBERNATE, step)))
@@ -326,7 +293,7 @@ public final class Planner {
         return Blockers.invalidSpec(observed).isEmpty()
                 ? Optional.empty()
                 : StartupSpecSelector.withLastValidSpec(observed)
-                        .filter(valid -> BLOCKERS.stream()
+                        .filter(valid -> Blockers.ALL.stream()
                                 .filter(blocker -> blocker.exempt() != ALSO_BESIDE_FOREIGN_OBJECT)
                                 .allMatch(
                                         blocker -> blocker.check().apply(valid).isEmpty()))
@@ -334,7 +301,7 @@ public final class Planner {
     }
 
     private static Optional<Decision> planWhileBlocked(ObservedState observed, Set<RuleName> refused) {
-        for (Blocker blocker : BLOCKERS) {
+        for (Blocker blocker : Blockers.ALL) {
             Optional<Decision> blocked = blocker.check()
                     .apply(observed)
                     .map(problem -> new Decision(blocker.name(), new Step.Wait(problem)));
@@ -350,7 +317,7 @@ public final class Planner {
     /** Evaluates the selected rules. Once an indispensable step has been refused, only independent rules remain. */
     private static Optional<Decision> evaluate(
             ObservedState observed, Set<RuleName> refused, Predicate<Rule<Rule.Input>> selected) {
-        DesiredState desired = Diagnosis.desired(observed)
+        DesiredState desired = DesiredStates.of(observed)
                 .orElseThrow(() -> new IllegalStateException("An ensemble without an identity must be blocked"));
         var input = new Rule.Input(observed, desired, Membership.of(observed, desired.identity()));
         boolean allDispensable = refused.stream().allMatch(Planner::isDispensable);

@@ -43,7 +43,7 @@ class AuthRulesTest {
         cluster.reconcile();
         assertThat(problems()).isEmpty();
         assertThat(podUids()).doesNotContainAnyElementsOf(before);
-        assertThat(Diagnosis.desired(cluster.observe())
+        assertThat(DesiredStates.of(cluster.observe())
                         .orElseThrow()
                         .config()
                         .getData()

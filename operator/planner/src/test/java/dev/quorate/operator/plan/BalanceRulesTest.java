@@ -137,7 +137,7 @@ class BalanceRulesTest {
         prefer(cluster, "c");
         cluster.spec = cluster.spec.toBuilder().restartedAt("now").build();
         var input = cluster.observe();
-        assertThat(LeaderPreference.move(input, Diagnosis.desired(input).orElseThrow(), membership(input)))
+        assertThat(LeaderPreference.move(input, DesiredStates.of(input).orElseThrow(), membership(input)))
                 .isEmpty();
 
         var noon = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "12:00", 1)));

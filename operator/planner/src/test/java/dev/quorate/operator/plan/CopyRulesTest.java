@@ -233,7 +233,7 @@ class CopyRulesTest {
 
     private Map<String, String> clientSelector() {
         ObservedState observed = state.objects(objects).build();
-        DesiredState desired = Diagnosis.desired(observed).orElseThrow();
+        DesiredState desired = DesiredStates.of(observed).orElseThrow();
         ObjectRules.drift(observed, desired, Membership.of(observed, desired.identity()))
                 .ifPresent(step -> objects.addAll(0, ((Step.ApplyObjects) step).objects()));
         return ((Service) state.build().live("Service", NAMES.client()).orElseThrow())

@@ -78,7 +78,7 @@ class MemoryRequestTest {
     }
 
     private static Pod pod(ObservedState observed) {
-        return Diagnosis.desired(observed).orElseThrow().pod(1, "pvc", true, List.of());
+        return DesiredStates.of(observed).orElseThrow().pod(1, "pvc", true, List.of());
     }
 
     private static String request(ObservedState observed) {
