@@ -277,8 +277,8 @@ groups:
           severity: warning
         annotations:
           runbook_url: docs/operate/runbooks.md#quoratememberunreachable
-          summary: A member of ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} does not respond
-          description: It has exited or hangs, or its admin port cannot be reached. The status command names it.
+          summary: A member of ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} cannot be reached or scraped
+          description: The status command names a member that is down. If it names none, a NetworkPolicy may keep Prometheus from port 8080.
       - alert: QuorateWrongCluster
         expr: max by (namespace, ensemble) (quorate_ensemble_problem{code="WrongCluster"})
         for: 1m

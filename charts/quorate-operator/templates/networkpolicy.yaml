@@ -35,9 +35,10 @@ spec:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
         {{- end }}
-    # The members' admin port.
+    # The members' admin port, and the tunnel that carries its traffic in Istio's ambient mode.
     - ports:
         - port: 8080
+        - port: 15008
       to:
         - namespaceSelector: {}
           podSelector:

@@ -363,6 +363,7 @@ spec:
     - port: 6443
   - ports:
     - port: 8080
+    - port: 15008
     to:
     - namespaceSelector: {}
       podSelector:
@@ -779,10 +780,10 @@ spec:
         severity: "warning"
     - alert: "QuorateMemberUnreachable"
       annotations:
-        description: "It has exited or hangs, or its admin port cannot be reached.\
-          \ The status command names it."
+        description: "The status command names a member that is down. If it names\
+          \ none, a NetworkPolicy may keep Prometheus from port 8080."
         summary: "A member of ensemble {{ $labels.namespace }}/{{ $labels.ensemble\
-          \ }} does not respond"
+          \ }} cannot be reached or scraped"
       expr: "max by (namespace, ensemble) (quorate_ensemble_problem{code=\"MemberUnreachable\"\
         } or label_replace(1 - (up{quorate_dev_ensemble!=\"\"} == 0), \"ensemble\"\
         , \"$1\", \"quorate_dev_ensemble\", \"(.+)\"))"

@@ -76,6 +76,21 @@ class ArgoCdHealthTest {
         assertThat(health("argocd-rollout-health.lua", status)).startsWith(health + ": ");
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            2,  True,    Active,              Healthy
+            1,  True,    Active,              Progressing
+            -1, Unknown, NotPickedUp,         Progressing
+            2,  Unknown, EnsembleUnavailable, Progressing
+            2,  False,   Deleting,            Progressing
+            2,  False,   NamespaceNotAllowed, Degraded""")
+    void readyDecidesTheHealthOfATenant(int observed, String ready, String reason, String health) throws Exception {
+        String status = """
+                {observedGeneration = %d, conditions = {{type = "Ready", status = "%s", reason = "%s", message = "why"}}}
+                """.formatted(observed, ready, reason);
+        assertThat(health("argocd-tenant-health.lua", status)).startsWith(health + ": ");
+    }
+
     private static String health(String status) throws IOException, InterruptedException {
         return health("argocd-health.lua", status);
     }

@@ -3,6 +3,7 @@ package dev.quorate.cli;
 import dev.quorate.admin.BuildInfo;
 import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.DurationConverter;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.command.FileArgument;
 import dev.quorate.cli.command.InPlugin;

@@ -98,7 +98,12 @@ public record EnsembleStatus(
         ClaimPolicy claimPolicy,
 
         @JsonPropertyDescription("Who can reach the members, and how to change that.") @Nullable
-        AccessStatus access) {
+        AccessStatus access,
+
+        @JsonPropertyDescription("The last request in spec.restore, and its result. It stays after the request is "
+                + "removed. A request that has succeeded or failed is not reported again.")
+        @Nullable
+        RestoreStatus restore) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {

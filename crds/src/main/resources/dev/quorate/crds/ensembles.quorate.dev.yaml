@@ -2580,6 +2580,42 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483648
                 type: "integer"
+              restore:
+                description: "The last request in spec.restore, and its result. It\
+                  \ stays after the request is removed. A request that has succeeded\
+                  \ or failed is not reported again."
+                properties:
+                  endTime:
+                    description: "When the request ended. Absent while it is Running."
+                    type: "string"
+                  file:
+                    description: "The backup's file."
+                    type: "string"
+                  message:
+                    description: "Why the request ended. While it is Running, the\
+                      \ condition Ready shows its progress."
+                    type: "string"
+                  phase:
+                    description: "Running, Succeeded, Failed, Withdrawn or Ignored.\
+                      \ Only Succeeded has replaced the data. The restored members\
+                      \ serve once the Ensemble is Ready."
+                    enum:
+                    - "Failed"
+                    - "Ignored"
+                    - "Running"
+                    - "Succeeded"
+                    - "Withdrawn"
+                    type: "string"
+                  replacesClusterId:
+                    description: "The replacesClusterId of the request."
+                    type: "string"
+                  requestedAt:
+                    description: "The requestedAt of the request."
+                    type: "string"
+                  startTime:
+                    description: "When the operator saw the request."
+                    type: "string"
+                type: "object"
               selector:
                 description: "The label selector of the member Pods, for autoscalers."
                 type: "string"

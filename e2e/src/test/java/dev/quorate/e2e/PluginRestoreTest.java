@@ -1,12 +1,20 @@
 package dev.quorate.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.crds.BackupSource;
+import dev.quorate.crds.BackupStorage;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleBackup;
+import dev.quorate.crds.PvcStorage;
 import dev.quorate.crds.RestoreSpec;
+import dev.quorate.crds.RestoreStatus;
 import dev.quorate.localcluster.LocalCluster;
+import dev.quorate.operator.desired.backup.RestoreResult;
+import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.execute.MetadataPatch;
 import dev.quorate.testkit.NeedsLinux;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -17,15 +25,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which backup {@code kubectl quorate restore} requests. No operator runs. */
+/** Tests which backup {@code kubectl quorate restore} requests, and how it waits. No operator runs. */
 @NeedsLinux
 class PluginRestoreTest {
+    private static final BackupSource BACKUP =
+            new BackupSource(new BackupStorage(null, new PvcStorage("backups", null), null, null), "a.qbk");
+
     @AutoClose
     private final LocalCluster cluster;
 
@@ -122,6 +139,76 @@ class PluginRestoreTest {
                         .create());
 
         assertThat(plugin.run("status", "zk").out()).contains(" delete pvc data-zk-1 data-zk-2\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Succeeded, True,  OK,              The restored members serve",
+        "Succeeded, False, OUTCOME_UNKNOWN, The data is replaced",
+        "Running,   True,  OUTCOME_UNKNOWN, may still replace",
+        "Failed,    False, FAILED,          the cause",
+        "Withdrawn, True,  CONFLICT,        was withdrawn",
+        "Ignored,   True,  CONFLICT,        is ignored",
+        ",          True,  OK,              the operator reports no result"
+    })
+    void exitCodeFollowsTheResultOfItsOwnRequest(
+            RestoreStatus.@Nullable Phase phase, String ready, ExitCode code, String text) {
+        // What an earlier restore has left must not count.
+        report(
+                "True",
+                "earlier",
+                RestoreResult.start(new RestoreSpec(BACKUP, "earlier", null), Optional.empty(), Instant.EPOCH)
+                        .ending(RestoreStatus.Phase.Succeeded, Instant.EPOCH, "done"));
+        String limit = code == ExitCode.OUTCOME_UNKNOWN ? "--wait=3s" : "--wait=2m";
+
+        var run = CompletableFuture.supplyAsync(() -> plugin.run("restore", "zk", "--file=a.qbk", "--yes", limit));
+        RestoreSpec request = await().atMost(Duration.ofMinutes(1))
+                .until(() -> cluster.ensemble("zk").require().getSpec().restore(), Objects::nonNull);
+        RestoreResult running = RestoreResult.start(request, Optional.empty(), Instant.EPOCH);
+        report(
+                ready,
+                phase == RestoreStatus.Phase.Succeeded ? "restored" : "present",
+                phase == null
+                        ? null
+                        : phase == RestoreStatus.Phase.Running
+                                ? running
+                                : running.ending(phase, Instant.EPOCH, "the cause"));
+
+        assertThat(run.join().exitCode()).as(run.join().err()).isEqualTo(code.code());
+        assertThat(run.join().out() + run.join().err()).contains(text);
+        assertThat(cluster.ensemble("zk").require().getSpec().restore()).isEqualTo(request);
+    }
+
+    @Test
+    void doesNotWaitIfAskedNotToOrIfNoMemberWouldStart() {
+        report("True", "present", null);
+        assertThat(plugin.ok("restore", "zk", "--file=a.qbk", "--yes", "--wait=0", "-o", "json")
+                        .out())
+                .contains("fromBackup", "replacesClusterId", "requestedAt");
+        for (String field : List.of("hibernated", "paused")) {
+            cluster.ensemble("zk").patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"" + field + "\":true}}");
+            assertThat(plugin.ok("restore", "zk", "--file=a.qbk", "--yes").err())
+                    .contains("Not waiting, because the Ensemble is " + field);
+        }
+    }
+
+    /** Writes what an operator would for the present generation. */
+    private void report(String ready, String clusterId, @Nullable RestoreResult result) {
+        PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
+        Ensemble ensemble = cluster.ensemble("zk")
+                .patch(
+                        merge,
+                        new MetadataPatch()
+                                .annotate(Labels.RESTORE_RESULT, result == null ? null : result.text())
+                                .json());
+        cluster.ensemble("zk").subresource("status").patch(merge, """
+                {"status": {"observedGeneration": %d, "clusterId": "%s", "restore": %s, "conditions": [{"type": "Ready",
+                  "status": "%s", "reason": "Restoring", "message": "", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}
+                """.formatted(
+                        ensemble.getMetadata().getGeneration(),
+                        clusterId,
+                        result == null ? null : Serialization.asJson(result.status()),
+                        ready));
     }
 
     private RestoreSpec request(String option) {

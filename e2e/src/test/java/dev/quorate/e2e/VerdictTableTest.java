@@ -159,6 +159,7 @@ class VerdictTableTest {
                 null,
                 null,
                 null,
+                null,
                 null));
         return ensemble;
     }

@@ -39,7 +39,7 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .haveNameMatching(
-                        ".*[.](\\w*Actuator|StepExecutor|RestoreJob|RoleLabels|PlanHintWriter|RemovedPvcLabels|PodReadiness|Events)")
+                        ".*[.](\\w*Actuator|StepExecutor|RestoreJob|RestoreReporter|RoleLabels|PlanHintWriter|RemovedPvcLabels|PodReadiness|Events)")
                 .check(CLASSES);
     }
 

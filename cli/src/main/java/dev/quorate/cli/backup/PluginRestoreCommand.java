@@ -39,15 +39,18 @@ public final class PluginRestoreCommand extends RestoreCommand {
 
     @Override
     Result execute() throws IOException, InterruptedException {
-        if (whole.given() == 0 && namesSubtree()) {
+        if (whole.given() == 0 && !whole.hasWait() && namesSubtree()) {
             return super.execute();
         }
         if (whole.given() != 1 || hasSubtreeArguments()) {
             throw CliException.usage("Use either one of --latest, --backup and --file, which replace all data from the"
-                    + " Ensemble's backup destination, or BACKUP with --path, which copies a subtree");
+                    + " Ensemble's backup destination and take --wait, or BACKUP with --path, which copies a subtree");
         }
+        EnsembleRestore.Outcome outcome = whole.run((KubeTarget) target(), terminal(), confirm);
         return new Result(
-                whole.request((KubeTarget) target(), terminal(), confirm),
-                "Requested the restore. Follow it with '" + target().commandLine("status") + " --watch'");
+                outcome.request(),
+                outcome.served()
+                        ? "Restored " + outcome.request().fromBackup().file() + ". The restored members serve"
+                        : "Requested the restore. Follow it with '" + target().commandLine("status") + " --watch'");
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.cli.kube;
 
 import dev.quorate.cli.command.ConfirmOption;
+import dev.quorate.cli.command.DurationConverter;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
@@ -13,6 +14,7 @@ import dev.quorate.crds.EnsembleBackup;
 import dev.quorate.crds.EnsembleBackupStatus;
 import dev.quorate.crds.RestoreSpec;
 import dev.quorate.operator.desired.meta.Labels;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,8 +26,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The mixin with which {@code kubectl quorate restore} selects a backup, and requests it in {@code spec.restore}. */
+/** The mixin with which {@code kubectl quorate restore} selects a backup, requests it in {@code spec.restore}, and waits. */
 public final class EnsembleRestore {
+    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(10);
+
     @Option(names = "--latest", description = "Replace all data with the newest completed EnsembleBackup.")
     private boolean latest;
 
@@ -38,13 +42,28 @@ public final class EnsembleRestore {
             description = "Replace all data with this file, relative to the folder of spec.backup.destination.")
     private @Nullable String file;
 
-    /** Returns how many of the options are given. */
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            converter = DurationConverter.OrZero.class,
+            description =
+                    "How long to wait until all data is replaced and the members serve. 0 does not wait. Default: 10m.")
+    private @Nullable Duration wait;
+
+    /** @param served whether the restore has succeeded and its members serve. If not, it was not awaited */
+    public record Outcome(RestoreSpec request, boolean served) {}
+
+    public boolean hasWait() {
+        return wait != null;
+    }
+
+    /** Returns how many of the options that select a backup are given. */
     public long given() {
         return Stream.of(latest, name != null, file != null).filter(set -> set).count();
     }
 
-    /** Shows the backup, asks, and writes the request. */
-    public RestoreSpec request(KubeTarget kube, Terminal terminal, ConfirmOption confirm) {
+    /** Shows the backup, asks, writes the request, and waits for its result. */
+    public Outcome run(KubeTarget kube, Terminal terminal, ConfirmOption confirm) throws InterruptedException {
         Ensemble ensemble = kube.ensemble();
         String clusterId = Labels.annotation(ensemble, Labels.FOUNDED)
                 .orElseThrow(() -> new CliException(
@@ -72,14 +91,42 @@ public final class EnsembleRestore {
 
         var request = new RestoreSpec(
                 source, clusterId, Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-        if (kube.setSpecField("restore", request).get("spec", "restore") == null) {
+        GenericKubernetesResource stored = kube.setSpecField("restore", request);
+        if (stored.get("spec", "restore") == null) {
             throw new CliException(
                     ExitCode.CONFLICT, "The cluster's CRD lacks spec.restore: upgrade the CRDs and the operator");
         }
-        if (ensemble.getSpec().paused()) {
-            terminal.note("The operator waits for up to an hour until spec.paused is false");
+        Duration limit = Objects.requireNonNullElse(wait, DEFAULT_WAIT);
+        Optional<String> obstacle = whyNotAwaited(ensemble);
+        if (limit.isZero() || obstacle.isPresent()) {
+            obstacle.ifPresent(why -> terminal.note("Not waiting, because " + why));
+            return new Outcome(request, false);
         }
-        return request;
+        terminal.note("Requested the restore. An interrupt ends only the wait");
+        Optional.ofNullable(OperatorLease.absence(kube.client(), ensemble)).ifPresent(terminal::note);
+        // The operator sees the request with the API server's defaults.
+        RestoreSpec seen = kube.client()
+                .getKubernetesSerialization()
+                .convertValue(stored.get("spec", "restore"), RestoreSpec.class);
+        boolean served =
+                new RestoreFollower(kube, terminal, seen, stored.getMetadata().getGeneration()).await(limit);
+        if (!served) {
+            terminal.note("Not waiting, because the operator reports no result. Upgrade it and its CRDs to get one");
+        }
+        return new Outcome(request, served);
+    }
+
+    private static Optional<String> whyNotAwaited(Ensemble ensemble) {
+        if (ensemble.getSpec().paused()) {
+            return Optional.of(
+                    "the Ensemble is paused. The operator waits for up to an hour until spec.paused is false");
+        }
+        if (Boolean.TRUE.equals(ensemble.getSpec().hibernated())) {
+            return Optional.of("the Ensemble is hibernated. The restored members start once spec.hibernated is false");
+        }
+        return ensemble.getStatus() == null || ensemble.getStatus().observedGeneration() < 1
+                ? Optional.of("no operator reports on this Ensemble")
+                : Optional.empty();
     }
 
     private Optional<EnsembleBackup> select(KubeTarget kube) {

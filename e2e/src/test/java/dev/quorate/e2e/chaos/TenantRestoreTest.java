@@ -113,7 +113,14 @@ class TenantRestoreTest {
         assertThat(awaitEvent("copy")).contains("billing (1 password), " + user + " (x509:CN=shop).");
         assertThat(reads(copy, user, leaked, shop.root())).isFalse();
         assertThat(reads(copy, "billing", BY_HAND, "/billing")).isTrue();
-        assertThat(events("zk")).singleElement().returns(1, Event::getCount);
+        assertThat(await().atMost(LoadedEnsemble.LIMIT)
+                        .until(() -> events("copy", "TenantsLocked"), found -> !found.isEmpty()))
+                .singleElement()
+                .extracting(Event::getMessage)
+                .asString()
+                .contains(": " + user + ".");
+        assertThat(events("zk", "TenantsLocked")).isEmpty();
+        assertThat(events("zk", "CredentialsRestored")).singleElement().returns(1, Event::getCount);
     }
 
     private void create(String name, String field) {
@@ -180,16 +187,16 @@ class TenantRestoreTest {
         return pvc.getMetadata().getName().substring("data-".length());
     }
 
-    private List<Event> events(String name) {
+    private List<Event> events(String name, String reason) {
         return cluster.client().v1().events().list().getItems().stream()
-                .filter(event -> event.getReason().equals("CredentialsRestored")
+                .filter(event -> event.getReason().equals(reason)
                         && event.getInvolvedObject().getName().equals(name))
                 .toList();
     }
 
     private String awaitEvent(String name) {
         Event event = await().atMost(LoadedEnsemble.LIMIT)
-                .until(() -> events(name), found -> !found.isEmpty())
+                .until(() -> events(name, "CredentialsRestored"), found -> !found.isEmpty())
                 .getFirst();
         assertThat(event.getType()).isEqualTo("Warning");
         return event.getMessage();

@@ -79,7 +79,7 @@ final class SaslNegotiation {
     }
 
     private SaslServer digestServer() throws SaslException {
-        if (settings.passwords() == null && !tenants.hasPasswords()) {
+        if (settings.passwords() == null && tenants.isEmpty()) {
             throw new SaslException("it uses DIGEST-MD5, but this member offers only Kerberos");
         }
         // ZooKeeper's clients have these two names built in.

@@ -40,7 +40,7 @@ public final class SaslService implements SaslAuthenticator, AutoCloseable {
 
     @Override
     public boolean isOffered(Tenants tenants) {
-        return settings.passwords() != null || settings.kerberos() != null || tenants.hasPasswords();
+        return settings.passwords() != null || settings.kerberos() != null || !tenants.isEmpty();
     }
 
     @Override

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.member.port.Password;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Tenant;
 import dev.quorate.ensemble.tree.model.Tenants;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +27,7 @@ class SaslServiceTest {
     @Test
     void clientCannotChooseAnotherIdentityThanTheOneItProves() throws Exception {
         try (var service = service(user -> "secret")) {
-            assertThat(logIn(service, "admin").get(60, TimeUnit.SECONDS))
+            assertThat(logIn(service, "admin", Tenants.NONE).get(60, TimeUnit.SECONDS))
                     .isInstanceOfSatisfying(SaslAuthenticator.Authenticated.class, result -> {
                         assertThat(result.user()).isEqualTo("alice");
                         assertThat(result.superuser()).isFalse();
@@ -38,7 +40,7 @@ class SaslServiceTest {
         var password = new CompletableFuture<String>();
         try (var service =
                 service(user -> password.orTimeout(60, TimeUnit.SECONDS).join())) {
-            var result = logIn(service, "alice");
+            var result = logIn(service, "alice", Tenants.NONE);
             assertThat(result).isNotDone();
 
             password.complete("secret");
@@ -59,6 +61,18 @@ class SaslServiceTest {
         }
     }
 
+    @Test
+    void tenantWithoutAPasswordGetsAFailedLogin() throws Exception {
+        var rules = new PrincipalRules("DEFAULT", "", false, false);
+        var locked = new Tenants(1, List.of(new Tenant("alice", "/alice", List.of(), List.of(), Tenant.Limits.NONE)));
+        try (var service = new SaslService(new SaslSettings(null, null, rules, Set.of(), false), Runnable::run)) {
+            assertThat(service.isOffered(Tenants.NONE)).isFalse();
+            assertThat(service.isOffered(locked)).isTrue();
+            assertThat(logIn(service, "alice", locked).get(60, TimeUnit.SECONDS))
+                    .isEqualTo(new SaslAuthenticator.Failed("wrong password (user alice)"));
+        }
+    }
+
     private static SaslService service(UnaryOperator<String> texts) {
         SaslSettings.Passwords passwords = user -> new Password(texts.apply(user), null);
         var rules = new PrincipalRules("DEFAULT", "", false, false);
@@ -66,8 +80,8 @@ class SaslServiceTest {
     }
 
     /** Proves the name alice, and asks to act as {@code authorizationId}. */
-    private static CompletableFuture<SaslAuthenticator.Result> logIn(SaslService service, String authorizationId)
-            throws Exception {
+    private static CompletableFuture<SaslAuthenticator.Result> logIn(
+            SaslService service, String authorizationId, Tenants tenants) throws Exception {
         var client = Sasl.createSaslClient(
                 new String[] {"DIGEST-MD5"},
                 authorizationId,
@@ -75,7 +89,7 @@ class SaslServiceTest {
                 "zk-sasl-md5",
                 null,
                 SaslServiceTest::answer);
-        var negotiation = service.start(Tenants.NONE);
+        var negotiation = service.start(tenants);
         var challenge =
                 (SaslAuthenticator.Challenge) evaluate(negotiation, EMPTY).get(60, TimeUnit.SECONDS);
         byte[] response = client.evaluateChallenge(

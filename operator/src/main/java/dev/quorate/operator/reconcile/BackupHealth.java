@@ -109,7 +109,8 @@ public final class BackupHealth {
                 status.tolerance(),
                 status.operatorLease(),
                 status.claimPolicy(),
-                status.access());
+                status.access(),
+                status.restore());
     }
 
     /** The previous status counts too, because deleting an EnsembleBackup deletes no backup. */

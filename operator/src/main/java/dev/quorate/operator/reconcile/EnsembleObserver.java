@@ -1,6 +1,5 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.operator.plan.DesiredStates;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.act.Nodes;
@@ -13,7 +12,7 @@ import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import dev.quorate.operator.observe.ObservedStateMapper;
 import dev.quorate.operator.plan.CordonHold;
-import dev.quorate.operator.plan.Diagnosis;
+import dev.quorate.operator.plan.DesiredStates;
 import dev.quorate.operator.plan.balance.LeaderPreference;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
@@ -158,15 +157,21 @@ final class EnsembleObserver {
 
     private PlanningInputs planningInputs(
             ObservedState observed, Ensemble ensemble, MemberStateTimers timers, ClusterIdentity identity) {
+        SortedMap<Integer, ObservedPvc> logPvcs = logPvcs(observed, ensemble);
         return new PlanningInputs(
                 Instant.ofEpochMilli(wallMs.getAsLong()),
                 ObservedStateMapper.membersToReplace(ensemble),
                 new ObservedState.Timers(
-                        timers.steadyMs(observed, identity), timers.cutOffMs(observed), timers.epochMs(observed)),
+                        timers.steadyMs(observed, identity),
+                        timers.cutOffMs(observed),
+                        timers.epochMs(observed),
+                        timers.growingMs(
+                                Stream.concat(observed.pvcs().values().stream(), logPvcs.values().stream()),
+                                observed.nowMs())),
                 new ObservedState.MemberNodes(zones(observed, ensemble), nodeTroubles(observed), Set.of()),
                 Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of()),
                 operatorNamespace,
-                logPvcs(observed, ensemble),
+                logPvcs,
                 Refusals.NONE);
     }
 

@@ -15,6 +15,8 @@ import dev.quorate.operator.act.RoleLabels;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.client.ReconcileThreads;
 import dev.quorate.operator.desired.meta.ResourceNames;
+import dev.quorate.operator.execute.RestoreReporter;
+import dev.quorate.operator.execute.StaleViewException;
 import dev.quorate.operator.execute.ViewCheck;
 import dev.quorate.operator.plan.pods.RoleLabelPlanner;
 import dev.quorate.operator.plan.pods.UnreachableMembers;
@@ -28,6 +30,8 @@ import dev.quorate.operator.reconcile.fleet.Fleet;
 import dev.quorate.operator.reconcile.fleet.LevelBackups;
 import dev.quorate.operator.reconcile.fleet.RolloutFollower;
 import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
+import dev.quorate.operator.status.Notice;
+import dev.quorate.operator.status.Notices;
 import dev.quorate.operator.status.ProblemStatuses;
 import dev.quorate.operator.status.StalledCondition;
 import dev.quorate.operator.status.StatusWriter;
@@ -225,12 +229,26 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         }
 
         boolean labeled = writeBesidePlanner(ensemble, observed);
+        var published = new ArrayList<Notice>();
+        RuntimeException unreported = null;
+        try {
+            observed = reportRestore(ensemble, observed, published);
+        } catch (KubernetesClientException | StaleViewException e) {
+            unreported = e; // The members are still repaired, but the status would lack the result.
+        }
         Outcome outcome = steps.runNext(observed, check);
         Duration delay = state.backoff().next(outcome);
         Step step = outcome.decision().step();
         state.invalidateAfter(step);
-        if (step instanceof Step.Adopt && outcome.problem().isEmpty()) {
-            // A status would report an outage, because orphaned members do not count yet.
+        if (outcome.hasChanged()) {
+            Notices.of(observed, step).ifPresent(notice -> events.publish(ensemble, notice, Instant.now()));
+        }
+        if (unreported instanceof KubernetesClientException e) {
+            throw e;
+        }
+        if (unreported != null
+                || (step instanceof Step.Adopt && outcome.problem().isEmpty())) {
+            // After an adoption, a status would report an outage, because orphaned members do not count yet.
             forgetIfDeleted(ensemble, state, context);
             return NextRound.afterCaches(delay);
         }
@@ -240,7 +258,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         forgetIfDeleted(ensemble, state, context);
         boolean written;
         try {
-            written = update(ensemble, status, context);
+            written = update(ensemble, status, published, context);
         } catch (KubernetesClientException e) {
             if (!outcome.hasProgressed()) {
                 throw e;
@@ -313,6 +331,16 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         return labeled;
     }
 
+    /** Stores what has become of {@code spec.restore}, and adds the Event of each end to {@code published}. */
+    private ObservedState reportRestore(Ensemble ensemble, ObservedState observed, List<Notice> published) {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        return new RestoreReporter(new KubernetesApi(client, observed.names().namespace()))
+                .update(ensemble, observed, now, end -> {
+                    published.add(Notices.of(end));
+                    events.publish(ensemble, published.getLast(), now);
+                });
+    }
+
     /** Passes the outcome on to the rollout, the tenants and the metrics, and returns the new status. */
     private EnsembleStatus report(
             Ensemble ensemble, EnsembleState state, RolloutFollower rollout, ObservedState observed, Outcome outcome) {
@@ -340,7 +368,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         if (other != null
                 && !other.equals(lease)
                 && rival.onOverwritten(other, ensemble.getMetadata().getResourceVersion(), nowMs)) {
-            rival.warning(nowMs).ifPresent(problem -> events.warn(ensemble, problem, Instant.now()));
+            rival.warning(nowMs).ifPresent(problem -> events.publish(ensemble, Notices.of(problem), Instant.now()));
         }
     }
 
@@ -380,7 +408,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
      *
      * @return false if a concurrent update caused a conflict, so that the write must be retried
      */
-    private boolean update(Ensemble ensemble, EnsembleStatus status, Context<Ensemble> context) {
+    private boolean update(
+            Ensemble ensemble, EnsembleStatus status, List<Notice> published, Context<Ensemble> context) {
         EnsembleStatus before = ensemble.getStatus();
         if (status.equals(before)) {
             return true;
@@ -407,7 +436,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             }
             throw e;
         }
-        events.publishTransitions(ensemble, before, status, Instant.now());
+        Notices.between(before, status, published).forEach(notice -> events.publish(ensemble, notice, Instant.now()));
         return true;
     }
 

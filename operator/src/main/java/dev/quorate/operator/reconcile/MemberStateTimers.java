@@ -5,14 +5,17 @@ import dev.quorate.operator.observe.ObservedStateMapper;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.MemberContacts;
+import dev.quorate.operator.plan.storage.ExpansionTimers;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,8 @@ final class MemberStateTimers {
     private final Map<Integer, Long> cutOffSinceMs = new HashMap<>();
     /** By the uid of the Pod. */
     private final Map<String, Long> unreadySinceMs = new HashMap<>();
+
+    private final ExpansionTimers expansions = new ExpansionTimers();
 
     private @Nullable Epoch epoch;
     private @Nullable Long relabeledSinceMs;
@@ -106,7 +111,12 @@ final class MemberStateTimers {
         return nowMs - epoch.sinceMs();
     }
 
+    Map<String, Long> growingMs(Stream<ObservedPvc> pvcs, long nowMs) {
+        return expansions.update(pvcs, nowMs);
+    }
+
     void reset() {
+        expansions.reset();
         epoch = null;
         periods.clear();
         cutOffSinceMs.clear();

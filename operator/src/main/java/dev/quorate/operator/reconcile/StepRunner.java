@@ -16,6 +16,7 @@ import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,9 @@ final class StepRunner {
 
     /** The delay after a step that unexpectedly changed nothing. It prevents a busy loop. */
     private static final Duration NO_EFFECT = Duration.ofSeconds(5);
+
+    /** No change of the members waits for the steps of these rules. */
+    private static final Set<RuleName> SIDE_RULES = EnumSet.of(RuleName.GROW_VOLUMES, RuleName.OBJECTS);
 
     private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
 
@@ -77,19 +81,24 @@ final class StepRunner {
             return new Outcome(decision, RESYNC, Optional.of(new Problem(Problem.Reason.StepFailed, message)), e);
         }
 
+        boolean hasChanged() {
+            return next.equals(NEXT_STEP);
+        }
+
         /** Returns whether the step has changed something, and none was refused. */
         boolean hasProgressed() {
-            return next.equals(NEXT_STEP) && problem.isEmpty();
+            return hasChanged() && problem.isEmpty();
         }
 
         boolean isIdle() {
             return decision.step() instanceof Step.Wait || decision.step() instanceof Step.Done;
         }
 
-        /** Returns the decision to report. A step that is blocked until a user acts is reported as waiting. */
+        /** Returns the decision to report. A step that is blocked until a user acts is reported as waiting, unless other work goes on. */
         Decision reported() {
             return problem.filter(refused -> refused.severity() == Problem.Severity.NEEDS_ACTION
                             || refused.reason() == Problem.Reason.InvalidSpec)
+                    .filter(refused -> next.equals(RESYNC))
                     .map(refused -> new Decision(decision.rule(), new Step.Wait(refused)))
                     .orElse(decision);
         }
@@ -111,10 +120,18 @@ final class StepRunner {
          * Combines this outcome with an earlier refusal. If there was nothing else to do, the refusal is the result.
          */
         Outcome afterRefusal(Outcome refused) {
-            if (refused.isHeld()) {
+            if (refused.isHeld() || awaitsOtherWorkThan(refused)) {
                 return new Outcome(decision, next, problem.or(refused::problem), failure);
             }
             return isIdle() || isRefusal() ? refused : new Outcome(decision, next, refused.problem(), failure);
+        }
+
+        private boolean awaitsOtherWorkThan(Outcome refused) {
+            return refused.failure == null
+                    && SIDE_RULES.contains(refused.decision.rule())
+                    && decision.step() instanceof Step.Wait wait
+                    && wait.until().resolvesItself()
+                    && wait.until().reason() != Problem.Reason.VolumesGrowing;
         }
     }
 
@@ -152,7 +169,8 @@ final class StepRunner {
     Outcome perform(ObservedState observed, Decision decision, Runnable viewCheck) {
         Step step = decision.step();
         if (step instanceof Step.Wait wait) {
-            boolean soon = resolvesItself(wait.until())
+            // No event may announce the end of such a problem.
+            boolean soon = wait.until().resolvesItself()
                     || wait.until().reason() == Problem.Reason.ClaimLost
                     || wait.until().reason() == Problem.Reason.ClaimTerminating
                     || observed.pods().values().stream().anyMatch(observed::isBackingOff);
@@ -180,7 +198,7 @@ final class StepRunner {
             LOG.info("{}: {}", ensemble, e.getMessage());
             return new Outcome(
                     decision,
-                    resolvesItself(e.problem()) ? REFUSED : RESYNC,
+                    e.problem().resolvesItself() ? REFUSED : RESYNC,
                     Optional.of(escalate(e.problem(), decision.rule())),
                     null);
         } catch (KubernetesClientException e) {
@@ -206,16 +224,5 @@ final class StepRunner {
         }
         metrics.onStepFailed(decision.rule());
         return Outcome.failed(decision, e);
-    }
-
-    /**
-     * Returns whether a problem resolves itself. Such a problem is checked again soon, because no event may announce
-     * its end.
-     */
-    private static boolean resolvesItself(Problem until) {
-        return switch (until.severity()) {
-            case TRANSIENT, PLANNED -> true;
-            case BROKEN, NEEDS_ACTION, DEFERRED -> false;
-        };
     }
 }

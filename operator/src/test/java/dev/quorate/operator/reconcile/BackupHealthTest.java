@@ -41,6 +41,7 @@ class BackupHealthTest {
             null,
             null,
             null,
+            null,
             null);
 
     private boolean available = true;

@@ -44,6 +44,7 @@ import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.reconcile.shared.WatchedNamespaces;
+import dev.quorate.operator.status.Notices;
 import dev.quorate.operator.status.ProblemStatuses;
 import dev.quorate.operator.status.StatusWriter;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -532,9 +533,8 @@ class StatusWriterTest {
         assertThat(ProblemStatuses.begun(null, stalled))
                 .extracting(ProblemStatus::code)
                 .doesNotContain("InvalidSpec");
-        assertThat(Events.transitions(null, stalled))
-                .extracting(Condition::type)
-                .doesNotContain("Stalled");
+        assertThat(Notices.between(null, stalled, List.of()))
+                .noneMatch(notice -> notice.message().startsWith("Stalled"));
 
         assertThat(isStalled(status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, stalled)))
                 .isFalse();

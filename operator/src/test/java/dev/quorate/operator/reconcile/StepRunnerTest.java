@@ -13,7 +13,9 @@ import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.TestPvc;
 import dev.quorate.operator.plan.state.TestState;
+import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.RuleName;
+import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.reconcile.StepRunner.Outcome;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -22,7 +24,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,26 @@ class StepRunnerTest {
         assertThat(created).isEmpty();
         assertThat(outcome.decision().rule()).isEqualTo(RuleName.PREREQUISITES);
         assertThat(outcome.failure()).isNotNull();
+    }
+
+    @Test
+    void volumeThatCannotGrowHidesNoOtherWork() {
+        var cannotGrow = new Problem(Problem.Reason.VolumeCannotGrow, "The class is fixed");
+        var expansion = new Decision(RuleName.GROW_VOLUMES, new Step.ExpandPvc("data-zk-1", "uid", "2Gi"));
+        var refused = new Outcome(expansion, Duration.ofSeconds(30), Optional.of(cannotGrow), null);
+        Decision restart = waitFor(Problem.Reason.Rolling);
+
+        Outcome meanwhile = Outcome.of(restart, Duration.ofSeconds(1)).afterRefusal(refused);
+        Outcome afterward = Outcome.of(waitFor(Problem.Reason.VolumesGrowing), Duration.ofSeconds(1))
+                .afterRefusal(refused);
+
+        assertThat(meanwhile.reported()).isEqualTo(restart);
+        assertThat(meanwhile.problem()).contains(cannotGrow);
+        assertThat(afterward.reported().step()).isEqualTo(new Step.Wait(cannotGrow));
+    }
+
+    private static Decision waitFor(Problem.Reason reason) {
+        return new Decision(RuleName.WAIT, new Step.Wait(new Problem(reason, "The cause")));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.quorate.operator.execute;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.observe.ObservedStateMapper;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the state of a backup or restore Job from the Job and its Pods: its result, why it failed, or why its Pod
  * cannot start. The Job runs the command-line tool, which leaves its result or its error as JSON in the container's
- * termination message.
+ * termination message. A container that a mesh has added counts neither as the Job's run nor as its result.
  *
  * @param pods the Job's Pods, newest first
  * @param hiddenObstacle why no Pod starts, if the status of no Pod says so
@@ -38,10 +39,14 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_MESSAGE_CHARS = 600;
+    private static final Set<String> OWN_CONTAINERS = Set.of(BackupJobs.BACKUP, BackupJobs.PRUNE, BackupJobs.RESTORE);
     private static final Set<String> NORMAL_WAITS = Set.of("ContainerCreating", "PodInitializing");
 
     /** Longer than a healthy start takes, with a new volume and the pull of the image. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
+
+    /** How long after the end of its grace period a healthy node has removed a Pod. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     public JobProgress(Job job, List<Pod> pods) {
         this(job, pods, Optional.empty());
@@ -49,9 +54,24 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
 
     public static JobProgress read(ClusterApi api, Job job, Instant now) {
         var progress = new JobProgress(job, pods(api, job));
-        return progress.isFinished() || progress.isSuspended() || progress.hasStarted()
-                ? progress
-                : new JobProgress(job, progress.pods, progress.findObstacle(api, now));
+        boolean awaitsStart = !(progress.isFinished() || progress.isSuspended() || progress.hasStarted());
+        return new JobProgress(
+                job,
+                progress.pods,
+                progress.stuckPod(now).or(() -> awaitsStart ? progress.findObstacle(api, now) : Optional.empty()));
+    }
+
+    /** A Pod on a lost node stays terminating. Until it is gone, its Job neither replaces it, nor ends, nor goes away. */
+    Optional<String> stuckPod(Instant now) {
+        return pods.stream()
+                .filter(pod -> time(pod.getMetadata().getDeletionTimestamp())
+                        .filter(due -> due.plus(STOP_LIMIT).isBefore(now))
+                        .isPresent())
+                .findFirst()
+                .map(pod -> "the earlier Pod " + pod.getMetadata().getName() + " is still terminating on node "
+                        + pod.getSpec().getNodeName() + ". Bring that node back. Only if it is powered off: kubectl -n "
+                        + job.getMetadata().getNamespace() + " delete pod --force "
+                        + pod.getMetadata().getName());
     }
 
     private Optional<String> findObstacle(ClusterApi api, Instant now) {
@@ -197,8 +217,21 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
                 .filter(exit -> exit.getExitCode() != 0)
                 .map(JobProgress::describe)
                 .findFirst()
+                .or(this::failedStart)
                 .or(() -> condition("Failed").map(JobCondition::getMessage))
                 .orElse("The Job's Pod is gone, and its result with it"));
+    }
+
+    /** Returns the added container whose failure has kept ours from starting. */
+    private Optional<String> failedStart() {
+        return pods.stream()
+                .filter(pod -> !hasRun())
+                .flatMap(JobProgress::allStatuses)
+                .flatMap(status -> exit(status)
+                        .filter(exit -> exit.getExitCode() != 0)
+                        .map(exit -> "The Job did not start, because its added container " + status.getName()
+                                + " exited with code " + exit.getExitCode()))
+                .findFirst();
     }
 
     /** Returns when the Job failed, as Kubernetes recorded it. */
@@ -214,19 +247,23 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
     /** Returns why the newest Pod cannot start, or why there is none. */
     public Optional<String> obstacle() {
         return pods.stream()
+                .filter(pod -> !pod.isMarkedForDeletion())
                 .limit(1)
                 .flatMap(pod -> Stream.concat(
                         pod.getStatus().getConditions().stream()
                                 .filter(condition -> "Unschedulable".equals(condition.getReason()))
                                 .map(condition -> String.valueOf(condition.getMessage())),
-                        statuses(pod)
-                                .flatMap(status ->
-                                        Stream.ofNullable(status.getState().getWaiting()))
-                                .filter(wait -> !NORMAL_WAITS.contains(String.valueOf(wait.getReason())))
-                                .map(wait -> wait.getReason() + ": " + wait.getMessage())))
+                        allStatuses(pod).flatMap(JobProgress::abnormalWait)))
                 .findFirst()
                 .or(() -> hiddenObstacle)
                 .map(JobProgress::shorten);
+    }
+
+    private static Stream<String> abnormalWait(ContainerStatus status) {
+        return Stream.ofNullable(status.getState().getWaiting())
+                .filter(wait -> !NORMAL_WAITS.contains(String.valueOf(wait.getReason())))
+                .map(wait -> (OWN_CONTAINERS.contains(status.getName()) ? "" : "container " + status.getName() + ": ")
+                        + wait.getReason() + ": " + wait.getMessage());
     }
 
     private static String describe(ContainerStateTerminated exit) {
@@ -251,6 +288,10 @@ public record JobProgress(Job job, List<Pod> pods, Optional<String> hiddenObstac
     }
 
     private static Stream<ContainerStatus> statuses(Pod pod) {
+        return allStatuses(pod).filter(status -> OWN_CONTAINERS.contains(status.getName()));
+    }
+
+    private static Stream<ContainerStatus> allStatuses(Pod pod) {
         return Stream.concat(
                 pod.getStatus().getInitContainerStatuses().stream(), pod.getStatus().getContainerStatuses().stream());
     }

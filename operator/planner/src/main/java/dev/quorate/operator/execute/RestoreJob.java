@@ -52,6 +52,9 @@ public final class RestoreJob {
     private final Optional<JobProgress> own;
     private final RestoreTracker tracker;
 
+    /** Why a deleted Job does not go away. The next one needs its name. */
+    private final Optional<String> stuckJob;
+
     /**
      * Reads the live Ensemble and Job.
      *
@@ -82,6 +85,11 @@ public final class RestoreJob {
         this.own = Optional.ofNullable(found)
                 .filter(job -> owner.controls(job.getMetadata()))
                 .map(job -> JobProgress.read(api, job, now));
+        this.stuckJob = Optional.ofNullable(found)
+                .filter(Job::isMarkedForDeletion)
+                .flatMap(job -> own.orElseGet(() -> JobProgress.read(api, job, now))
+                        .stuckPod(now)
+                        .map(obstacle -> JobProgress.cannotStart(job, obstacle)));
         this.tracker = new RestoreTracker(live, ensemble, pvcs, own, now);
     }
 
@@ -102,7 +110,7 @@ public final class RestoreJob {
     /**
      * Takes the next step. Returns false if no PVC waits for a backup that the spec names.
      *
-     * @param onRestored gets a description of the restored backup
+     * @param onRestored gets a description of the backup that {@code spec.bootstrap} has restored
      */
     public boolean advance(Consumer<String> onRestored) {
         Optional<RestoreRequest> request = tracker.update();
@@ -113,7 +121,9 @@ public final class RestoreJob {
                 .filter(pvc -> Labels.annotation(pvc, Labels.RESTORE).isPresent()
                         && backupFor(pvc, request).isPresent())
                 .min(Comparator.comparing(PersistentVolumeClaim::isMarkedForDeletion));
-        if (marked.isPresent() && !marked.get().isMarkedForDeletion()) {
+        if (marked.isPresent() && stuckJob.isPresent()) {
+            mark(marked.get(), stuckJob.get());
+        } else if (marked.isPresent() && !marked.get().isMarkedForDeletion()) {
             advance(backupFor(marked.get(), request).orElseThrow(), marked.get(), onRestored);
         } else {
             own.filter(job -> !showsFailure(job)).ifPresent(this::retire);
@@ -226,12 +236,15 @@ public final class RestoreJob {
             annotate(
                     pvc,
                     new MetadataPatch().annotate(Labels.RESTORE, null).annotate(Labels.RESTORED_FROM, backup.file()));
-            onRestored.accept(progress.result(BackupJobs.RESTORE)
-                    .map(result -> result.path("backup"))
-                    .filter(summary -> summary.isObject())
-                    .map(summary -> "Restored " + summary.path("znodes").asLong() + " znodes from "
-                            + summary.path("location").asText())
-                    .orElse("Restored the backup"));
+            // A spec.restore can still be withdrawn, so the RestoreReporter announces its end.
+            if (!Labels.isStaged(pvc)) {
+                onRestored.accept(progress.result(BackupJobs.RESTORE)
+                        .map(result -> result.path("backup"))
+                        .filter(summary -> summary.isObject())
+                        .map(summary -> "Restored " + summary.path("znodes").asLong() + " znodes from "
+                                + summary.path("location").asText())
+                        .orElse("Restored the backup"));
+            }
         } else if (progress.hasFailed()) {
             // The next pass ends a spec.restore.
             if (!Labels.isStaged(pvc)) {

@@ -93,7 +93,7 @@ final class RestoreTracker {
     private void start(RestoreRequest request) {
         var record = RestoreRecord.start(request, askedAt(request));
         if (request.hasEnded(annotations)) {
-            end(record, "the cause is no longer recorded");
+            end(record, RestoreRecord.EARLIER_END);
         } else {
             review(record.withJob(job.filter(found -> wasLeftFor(request, found))
                     .map(JobProgress::uid)

@@ -1,6 +1,5 @@
 package dev.quorate.operator.forecast;
 
-import dev.quorate.operator.plan.DesiredStates;
 import dev.quorate.crds.AuthSpec;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleRollout;
@@ -21,7 +20,7 @@ import dev.quorate.operator.desired.network.BindingSecret;
 import dev.quorate.operator.desired.pod.PodStartGate;
 import dev.quorate.operator.execute.StepExecutor;
 import dev.quorate.operator.observe.ObservedStateMapper;
-import dev.quorate.operator.plan.Diagnosis;
+import dev.quorate.operator.plan.DesiredStates;
 import dev.quorate.operator.plan.fleet.Assignment;
 import dev.quorate.operator.plan.membership.Replacements;
 import dev.quorate.operator.plan.objects.OptionalObjects;
@@ -182,7 +181,7 @@ final class SimulatedCluster implements StepExecutor.Generator {
                 now,
                 ObservedStateMapper.membersToReplace(
                         names.ensemble(), annotations().get(Labels.REPLACE)),
-                new ObservedState.Timers(steadyMs, Map.of(), Long.MAX_VALUE),
+                new ObservedState.Timers(steadyMs, Map.of(), Long.MAX_VALUE, Map.of()),
                 new ObservedState.MemberNodes(members.zones, Map.of(), Set.of()),
                 annotations(),
                 surroundings.policy().namespace(),

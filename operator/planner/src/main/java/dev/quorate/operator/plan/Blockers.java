@@ -1,12 +1,9 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.step.RuleName;
-import dev.quorate.operator.plan.storage.RestoreRules;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_BESIDE_FOREIGN_OBJECT;
-import static dev.quorate.operator.plan.Rule.Property.ALSO_WITHOUT_CREDENTIALS;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_DURING_RESTORE;
+import static dev.quorate.operator.plan.Rule.Property.ALSO_WITHOUT_CREDENTIALS;
+
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.desired.config.Credentials;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
@@ -17,11 +14,15 @@ import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.RuleName;
+import dev.quorate.operator.plan.storage.RestoreRules;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects the problems that stop the planner because it cannot tell what is safe: an invalid spec, PVCs that disagree
@@ -44,8 +45,7 @@ final class Blockers {
             new Blocker(RuleName.FOREIGN_OBJECT, ForeignObjects::problem, ALSO_BESIDE_FOREIGN_OBJECT));
 
     /** A named check for a problem that stops the rules, except those that have the exempt property. */
-    record Blocker(
-            RuleName name, Function<ObservedState, Optional<Problem>> check, Rule.@Nullable Property exempt) {
+    record Blocker(RuleName name, Function<ObservedState, Optional<Problem>> check, Rule.@Nullable Property exempt) {
         Blocker(RuleName name, Function<ObservedState, Optional<Problem>> check) {
             this(name, check, null);
         }
@@ -55,7 +55,9 @@ final class Blockers {
 
     /** Returns the problem of the first blocker that applies. */
     static Optional<Problem> first(ObservedState observed) {
-        return ALL.stream().flatMap(blocker -> blocker.check().apply(observed).stream()).findFirst();
+        return ALL.stream()
+                .flatMap(blocker -> blocker.check().apply(observed).stream())
+                .findFirst();
     }
 
     static Optional<Problem> invalidSpec(ObservedState observed) {

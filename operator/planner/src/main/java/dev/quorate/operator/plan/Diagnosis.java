@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.crds.TlsStatus;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
+import dev.quorate.operator.plan.Findings.Bearing;
 import dev.quorate.operator.plan.balance.LeaderPreference;
 import dev.quorate.operator.plan.membership.AddressRules;
 import dev.quorate.operator.plan.membership.ReplacementAdvice;
@@ -16,8 +16,6 @@ import dev.quorate.operator.plan.pods.PeerCauses;
 import dev.quorate.operator.plan.pods.PlacementAdvice;
 import dev.quorate.operator.plan.pods.PodCauses;
 import dev.quorate.operator.plan.recovery.QuorumLoss;
-import dev.quorate.operator.plan.rollout.AuthSecretGate;
-import dev.quorate.operator.plan.rollout.MemoryLimitGate;
 import dev.quorate.operator.plan.rollout.OldReleases;
 import dev.quorate.operator.plan.rollout.RollingUpdate;
 import dev.quorate.operator.plan.rollout.TreeSizeRules;
@@ -39,8 +37,6 @@ import dev.quorate.operator.plan.storage.RestoreRules;
 import dev.quorate.operator.plan.storage.RestoreStaging;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import dev.quorate.operator.plan.tls.TlsProgress;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,7 +50,7 @@ public final class Diagnosis {
 
     /** Returns everything that is wrong or unfinished. The list is empty for a healthy, settled ensemble. */
     public static List<Problem> of(ObservedState observed) {
-        return problems(observed, true);
+        return findings(observed, false).problems();
     }
 
     /** Returns the fields that do not have their intended effect. They are no fault, and nothing waits for them. */
@@ -69,83 +65,131 @@ public final class Diagnosis {
 
     /** Returns {@code status.tls}, or null if the ensemble has nothing to do with TLS. */
     public static @Nullable TlsStatus tls(ObservedState observed) {
-        return ObservedTls.needsCertificate(observed)
-                ? TlsProgress.status(observed, Gates.apply(observed))
-                : null;
+        return ObservedTls.needsCertificate(observed) ? TlsProgress.status(observed, Gates.apply(observed)) : null;
     }
 
     /** Returns the problem for which the operator waits. It does not wait for a member that it is replacing. */
     static Optional<Problem> awaited(ObservedState observed) {
-        return InPlaceRestore.preparing(observed)
-                .filter(problem -> problem.reason() == Reason.Restoring)
-                .or(() -> problems(observed, false).stream().findFirst());
+        return InPlaceRestore.running(observed)
+                .or(() -> findings(observed, true).awaited());
     }
 
-    private static List<Problem> problems(ObservedState requested, boolean withReplacedMembers) {
+    /** @param forWait whether to leave out the members that are being replaced, and to add those that have left */
+    private static Findings findings(ObservedState requested, boolean forWait) {
+        var findings = new Findings(!requested.isBootstrapped());
         Optional<Problem> switching = InPlaceRestore.switching(requested);
         if (switching.isPresent()) {
-            return List.of(switching.get());
+            findings.add(switching.get());
+            return findings;
         }
         ObservedState observed = Gates.apply(requested);
-        var problems = new ArrayList<Problem>();
-        Blockers.first(observed).ifPresent(problems::add);
-        InPlaceRestore.preparing(requested).ifPresent(problems::add);
-        MetadataRules.problem(observed).ifPresent(problems::add);
+        Blockers.first(observed).ifPresent(findings::add);
+        InPlaceRestore.preparing(requested).ifPresent(findings::addAside);
+        MetadataRules.problem(observed).ifPresent(findings::addAside);
         if (RestoreRules.unfinished(observed).isPresent()) {
-            return problems; // no member is expected to run yet
+            return findings; // no member is expected to run yet
         }
         if (Hibernation.isRequested(observed)) {
-            problems.add(Hibernation.problem(observed));
-            return problems;
+            findings.add(Hibernation.problem(observed), Bearing.RUNNING);
+            return findings;
         }
-        OldReleases.problem(observed).ifPresent(problems::add);
-        Optional<ClusterIdentity> identity = IdentityResolver.of(observed);
-        if (identity.isPresent()) {
-            Membership membership = Membership.of(observed, identity.get());
-            SortedMap<Integer, Explanation> lost = QuorumLoss.lost(observed, membership);
-            Optional<Problem> quorumLoss = QuorumLoss.problem(observed, membership, lost);
-            quorumLoss.ifPresent(problems::add);
-            BootstrapRules.stuckProblem(observed, identity.get()).ifPresent(problems::add);
-            VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
-            TreeSizeRules.full(observed, membership).ifPresent(problems::add);
-            OptionalObjects.foreign(requested).ifPresent(problems::add);
-            DefaultPolicy.problem(observed).ifPresent(problems::add);
-            
-            CredentialRotation.problem(observed).ifPresent(problems::add);
-            problems.addAll(Gates.problems(requested, observed));
-            problems.addAll(PendingChanges.of(observed, membership));
-            AddressRules.problem(observed, membership).ifPresent(problems::add);
-            LeaderPreference.problem(observed, membership).ifPresent(problems::add);
-            Set<Integer> replaced = Replacements.of(observed, membership).keySet();
-            int halting = problems.stream().anyMatch(problem -> problem.reason() == Reason.RollHalted)
-                    ? RollingUpdate.haltingPod(observed, membership)
-                            .map(ObservedPod::id)
-                            .orElse(0)
-                    : 0;
-            for (int id : membership.all()) {
-                if (!withReplacedMembers && replaced.contains(id)) {
-                    continue;
-                }
-                // If the membership is only a guess, a member without a PVC may have been removed long ago. A lost
-                // quorum is reported above.
-                if (!membership.isGuess() || observed.pvcs().containsKey(id) || !observed.isBootstrapped()) {
-                    justRemoved(observed, identity.get(), membership, id)
-                            .or(() -> member(observed, identity.get(), id))
-                            .filter(problem ->
-                                    quorumLoss.isEmpty() || !isCoveredByQuorumLoss(problem, lost, membership, id))
-                            // The RollHalted message already gives the cause.
-                            .filter(problem -> problem.reason() != Reason.PodTrouble || id != halting)
-                            .map(problem -> ExpectedDowntime.classify(observed, membership, id, problem))
-                            .map(problem -> ReplacementAdvice.mentionedIn(problem, observed, membership, id))
-                            .ifPresent(problems::add);
-                }
+        OldReleases.problem(observed).ifPresent(findings::add);
+        ClusterIdentity identity = IdentityResolver.of(observed).orElse(null);
+        if (identity == null) {
+            return findings;
+        }
+        Membership membership = Membership.of(observed, identity);
+        SortedMap<Integer, Explanation> lost = QuorumLoss.lost(observed, membership);
+        Optional<Problem> quorumLoss = QuorumLoss.problem(observed, membership, lost);
+        quorumLoss.ifPresent(findings::add);
+        BootstrapRules.stuckProblem(observed, identity).ifPresent(findings::add);
+        VolumeRules.lowDiskSpace(observed).ifPresent(findings::addAside);
+        TreeSizeRules.full(observed, membership).ifPresent(findings::addAside);
+        addObjects(findings, requested, observed);
+        for (Problem change : PendingChanges.of(observed, membership)) {
+            findings.add(change, bearingOfChange(observed, change));
+        }
+        AddressRules.problem(observed, membership).ifPresent(findings::add);
+        LeaderPreference.problem(observed, membership).ifPresent(findings::add);
+        Set<Integer> replaced = Replacements.of(observed, membership).keySet();
+        int halting = findings.problems().stream().anyMatch(problem -> problem.reason() == Reason.RollHalted)
+                ? RollingUpdate.haltingPod(observed, membership)
+                        .map(ObservedPod::id)
+                        .orElse(0)
+                : 0;
+        for (int id : membership.all()) {
+            if (forWait && replaced.contains(id)) {
+                continue;
             }
-            for (int id : membership.joining()) {
-                newcomer(observed, identity.get(), id).ifPresent(problems::add);
+            // If the membership is only a guess, a member without a PVC may have been removed long ago. A lost
+            // quorum is reported above.
+            if (!membership.isGuess() || observed.pvcs().containsKey(id) || !observed.isBootstrapped()) {
+                justRemoved(observed, identity, membership, id)
+                        .or(() -> member(observed, identity, id))
+                        .filter(problem ->
+                                quorumLoss.isEmpty() || !isCoveredByQuorumLoss(problem, lost, membership, id))
+                        // The RollHalted message already gives the cause.
+                        .filter(problem -> problem.reason() != Reason.PodTrouble || id != halting)
+                        .map(problem -> ExpectedDowntime.classify(observed, membership, id, problem))
+                        .map(problem -> ReplacementAdvice.mentionedIn(problem, observed, membership, id))
+                        .ifPresent(
+                                problem -> findings.add(problem, bearingOfMember(observed, membership, id, problem)));
             }
         }
-        problems.sort(Comparator.comparing(Problem::severity));
-        return problems;
+        for (int id : membership.joining()) {
+            newcomer(observed, identity, id)
+                    .ifPresent(problem -> findings.add(problem, bearingOfMember(observed, membership, id, problem)));
+        }
+        if (forWait) {
+            leaving(observed, membership).ifPresent(problem -> findings.add(problem, Bearing.RUNNING));
+        }
+        return findings;
+    }
+
+    /** The ensemble is Ready without a removed member, but the operator has yet to release its PVC. */
+    private static Optional<Problem> leaving(ObservedState observed, Membership membership) {
+        return observed.pods().values().stream()
+                .filter(pod -> membership.known() && !membership.running().contains(pod.id()))
+                .filter(pod -> pod.ours()
+                        && (pod.terminating() || !pod.ready())
+                        && !observed.planningInputs().isNodeNotReady(pod.id())
+                        && pod.status().unreadyMs() < ExpectedDowntime.STOP_MS)
+                .findFirst()
+                .map(pod -> new Problem(Reason.Scaling, pod.name() + " has left the ensemble, and is stopping"));
+    }
+
+    /** Members that have run keep what they have while a Secret is unusable. The first members wait for it. */
+    private static void addObjects(Findings findings, ObservedState requested, ObservedState observed) {
+        Bearing ofFault = observed.isBootstrapped() ? Bearing.ASIDE : Bearing.ORDINARY;
+        Optional<Problem> foreign = OptionalObjects.foreign(requested);
+        foreign.ifPresent(problem -> findings.add(problem, ofFault));
+        DefaultPolicy.problem(observed).ifPresent(findings::addAside);
+        CredentialRotation.problem(observed).ifPresent(findings::add);
+        for (Problem held : Gates.problems(requested, observed)) {
+            // The certificate may be waiting for the foreign object.
+            findings.add(held, held.resolvesItself() && foreign.isEmpty() ? Bearing.ORDINARY : ofFault);
+        }
+    }
+
+    /** The storage provider expands a volume beside all other work. */
+    private static Bearing bearingOfChange(ObservedState observed, Problem change) {
+        return switch (change.reason()) {
+            case VolumesGrowing -> VolumeRules.isExpanding(observed) ? Bearing.RUNNING : Bearing.ASIDE;
+            case VolumeCannotGrow -> Bearing.ASIDE;
+            default -> Bearing.ORDINARY;
+        };
+    }
+
+    /** A member's planned start or stop takes its course, unless the member is late or has no quorum to join. */
+    private static Bearing bearingOfMember(ObservedState observed, Membership membership, int id, Problem problem) {
+        ObservedPod pod = observed.pods().get(id);
+        return problem.severity() == Problem.Severity.PLANNED
+                        && problem.reason() != Reason.LeaderChanging
+                        && membership.known()
+                        && pod != null
+                        && !RollingUpdate.isStuck(observed, pod)
+                ? Bearing.RUNNING
+                : Bearing.ORDINARY;
     }
 
     /** Recognizes a member that reports its own removal before the other members have been polled again. */

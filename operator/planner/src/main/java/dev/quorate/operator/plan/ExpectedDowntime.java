@@ -48,7 +48,7 @@ final class ExpectedDowntime {
             return new Problem(
                     pvc.recorded().inputs() == null ? Reason.MembersStarting : Reason.Rolling, problem.explanation());
         }
-        return unready && pod != null && isReconnecting(observed, pod)
+        return unready && pod != null && (isReconnecting(observed, pod) || awaitsOnlyVoter(observed, membership, pod))
                 ? new Problem(Reason.LeaderChanging, pod.name() + " is reconnecting to the leader")
                 : problem;
     }
@@ -62,7 +62,7 @@ final class ExpectedDowntime {
         long downMs = observed.serves(id) ? 0 : observed.planningInputs().steadyMs(id);
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
         if (pod == null || pod.terminating()) {
-            return pvc.recorded().inputs() != null && downMs < STOP_MS;
+            return (pvc.recorded().inputs() != null || (pod == null && isRestored(pvc))) && downMs < STOP_MS;
         }
         // A member whose Pod is Ready has started, and only its report is outstanding.
         boolean silent = pod.ready() && observed.planningInputs().steadyMs(id) > ObservedState.REPORT_MAX_AGE_MS;
@@ -73,6 +73,26 @@ final class ExpectedDowntime {
                 && !pod.crashing()
                 && observed.planningInputs().cutOffMs(id) <= CUT_OFF_MS
                 && Math.max(downMs, pod.status().unreadyMs()) < limitMs;
+    }
+
+    /** An observer has no leader while the only voter restarts, and needs a moment to find it again. */
+    private static boolean awaitsOnlyVoter(ObservedState observed, Membership membership, ObservedPod pod) {
+        ObservedPvc voter = membership.voters().size() == 1
+                ? observed.pvcs().get(membership.voters().getFirst())
+                : null;
+        return voter != null
+                && membership.observers().contains(pod.id())
+                && !pod.terminating()
+                && observed.report(pod.id()).isPresent()
+                && (isTakingNewSpec(observed, voter, observed.pods().get(voter.id()))
+                        || (observed.serves(voter.id())
+                                && observed.planningInputs().steadyMs(voter.id()) < ObservedState.REPORT_MAX_AGE_MS));
+    }
+
+    /** A restored cluster is bootstrapped before its member has ever had a Pod. */
+    private static boolean isRestored(ObservedPvc pvc) {
+        String file = pvc.recorded().restoredFrom();
+        return file != null && !file.isEmpty();
     }
 
     /** The readiness probe ends this state after three seconds without a leader. */

@@ -1,13 +1,14 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.tls.TlsRollout;
-import dev.quorate.operator.plan.tls.TlsProgress;
-import dev.quorate.operator.plan.state.Problem;
-import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.rollout.MemoryLimitGate;
-import java.util.List;
 import dev.quorate.operator.plan.rollout.AuthSecretGate;
+import dev.quorate.operator.plan.rollout.MemoryLimitGate;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.tls.TlsProgress;
+import dev.quorate.operator.plan.tls.TlsRollout;
 import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Turns the requested spec into the one that members can be given now. Each gate holds back the fields with which a
  * member could not start, hold the tree or reach the others, and reports that.

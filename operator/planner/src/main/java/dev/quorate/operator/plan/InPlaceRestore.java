@@ -200,4 +200,9 @@ final class InPlaceRestore {
                 .filter(request -> target(observed).isEmpty())
                 .map(request -> RestoreProgress.of(observed, request));
     }
+
+    /** Returns the progress of a request that is being prepared, unless something would keep it from the switch. */
+    static Optional<Problem> running(ObservedState observed) {
+        return preparing(observed).filter(problem -> problem.reason() == Reason.Restoring && canStart(observed));
+    }
 }

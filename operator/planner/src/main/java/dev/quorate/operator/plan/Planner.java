@@ -1,6 +1,5 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.Blockers.Blocker;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_BESIDE_FOREIGN_OBJECT;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_DURING_RESTORE;
 import static dev.quorate.operator.plan.Rule.Property.ALSO_IN_HIBERNATION;
@@ -12,6 +11,7 @@ import static dev.quorate.operator.plan.Rule.podRule;
 import static dev.quorate.operator.plan.Rule.rule;
 
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.Blockers.Blocker;
 import dev.quorate.operator.plan.balance.ClientBalance;
 import dev.quorate.operator.plan.balance.LeaderPreference;
 import dev.quorate.operator.plan.membership.AddressRules;
@@ -25,42 +25,36 @@ import dev.quorate.operator.plan.objects.OptionalObjects;
 import dev.quorate.operator.plan.pods.MemberRules;
 import dev.quorate.operator.plan.pods.RestoredPods;
 import dev.quorate.operator.plan.recovery.QuorumRecovery;
-import dev.quorate.operator.plan.rollout.AuthSecretGate;
 import dev.quorate.operator.plan.rollout.FeatureLevelRules;
-import dev.quorate.operator.plan.rollout.MemoryLimitGate;
 import dev.quorate.operator.plan.rollout.RollingUpdateRules;
 import dev.quorate.operator.plan.rollout.SettingRules;
 import dev.quorate.operator.plan.rollout.StartupSpecSelector;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.RuleName;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.storage.BootstrapRules;
 import dev.quorate.operator.plan.storage.LogVolumeRules;
-import dev.quorate.operator.plan.storage.RestoreRules;
 import dev.quorate.operator.plan.storage.RestoreStaging;
 import dev.quorate.operator.plan.storage.UnboundPvcRules;
 import dev.quorate.operator.plan.storage.VolumeRules;
 import dev.quorate.operator.plan.tls.CertificateSource;
 import dev.quorate.operator.plan.tls.CertificateUpdate;
 import dev.quorate.operator.plan.tls.ClientPortGate;
-import dev.quorate.operator.plan.tls.TlsRollout;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the operator's next step. The planner is stateless: the same observed state always gives the same step.
  *
  * <p>It evaluates the lists below from top to bottom, and the first rule that returns a step wins. If none does, the
- * result is {@code wait} with the most severe problem, or {@code done}. {@link Rule} defines the properties.
+ * result is {@code wait} with the change that is under way or the most severe problem, or {@code done}. {@link Rule} defines the properties.
  */
 public final class Planner {
     /**
@@ -233,7 +227,7 @@ public final class Planner {
                 .or(() -> planHibernation(observed, refused))
                 .or(() -> planCertificates(requested, refused))
                 .or(() -> planWithLastValidSpec(observed, refused))
-                .or(() -> planWhileBlocked(observed, refused))
+                .or(() -> planWhileBlocked(requested, observed, refused))
                 .or(() -> evaluate(observed, refused, rule -> true))
                 .orElseGet(() -> waitOrDone(requested));
     }
@@ -300,10 +294,13 @@ public final class Planner {
                         .flatMap(valid -> evaluate(valid, refused, rule -> rule.is(ALSO_ON_INVALID_SPEC)));
     }
 
-    private static Optional<Decision> planWhileBlocked(ObservedState observed, Set<RuleName> refused) {
+    private static Optional<Decision> planWhileBlocked(
+            ObservedState requested, ObservedState observed, Set<RuleName> refused) {
         for (Blocker blocker : Blockers.ALL) {
+            // A restore is the remedy for some of these problems.
             Optional<Decision> blocked = blocker.check()
                     .apply(observed)
+                    .map(problem -> InPlaceRestore.running(requested).orElse(problem))
                     .map(problem -> new Decision(blocker.name(), new Step.Wait(problem)));
             if (blocked.isPresent()) {
                 return Optional.ofNullable(blocker.exempt())

@@ -184,7 +184,8 @@ public final class ProblemStatuses {
                         status.tolerance(),
                         status.operatorLease(),
                         status.claimPolicy(),
-                        status.access());
+                        status.access(),
+                        status.restore());
     }
 
     public static Stream<ProblemStatus> of(@Nullable EnsembleStatus status) {

@@ -4,6 +4,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Severity;
+import dev.quorate.operator.plan.storage.VolumeRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -20,6 +21,9 @@ public final class StalledCondition {
     /** The time that another controller gets to create a Secret, or to delete an object that is in the way. */
     private static final Duration OBJECT_GRACE = Duration.ofMinutes(1);
 
+    /** The time that members get to report the space which a finished change has given them. */
+    private static final Duration REPORT_GRACE = Duration.ofMillis(ObservedState.REPORT_MAX_AGE_MS);
+
     private StalledCondition() {}
 
     /**
@@ -32,14 +36,15 @@ public final class StalledCondition {
         Duration broken = brokenFor(conditions, now);
         return problems.stream()
                 .filter(problem -> problem.severity() == Severity.NEEDS_ACTION || problem.severity() == Severity.BROKEN)
-                .filter(problem -> grace(observed, problem, conditions)
+                .filter(problem -> grace(observed, problem, conditions, now)
                         .filter(grace -> broken.compareTo(grace) >= 0)
                         .isPresent())
                 .findFirst();
     }
 
     /** Returns how long a fault may last, or empty if the operator or cert-manager may be repairing it. */
-    private static Optional<Duration> grace(ObservedState observed, Problem fault, List<Condition> conditions) {
+    private static Optional<Duration> grace(
+            ObservedState observed, Problem fault, List<Condition> conditions, Instant now) {
         Duration nodeGrace = Duration.ofSeconds(observed.spec().readyTimeoutSeconds());
         // An autoscaler may add a node, and a node may come back.
         boolean awaitsNode = observed.pods().values().stream()
@@ -56,10 +61,24 @@ public final class StalledCondition {
                 Optional.of(nodeGrace).filter(grace -> idle);
             case WaitingForClients -> Optional.of(nodeGrace);
             // These last while the operator applies the change that repairs them.
-            case DiskShort, TreeFull -> Optional.of(Duration.ZERO).filter(grace -> idle);
+            case DiskShort ->
+                Optional.of(Duration.ZERO)
+                        .filter(grace -> isUnrepaired(conditions, now)
+                                || VolumeRules.overdue(observed).isPresent());
+            case TreeFull -> Optional.of(Duration.ZERO).filter(grace -> isUnrepaired(conditions, now));
             case CertificateExpiring -> Optional.empty();
             default -> Optional.of(Duration.ZERO);
         };
+    }
+
+    /** Whether the operator has been idle since the fault began, or for long enough after its last change. */
+    private static boolean isUnrepaired(List<Condition> conditions, Instant now) {
+        return conditions.stream()
+                .filter(condition ->
+                        condition.type().equals("Progressing") && condition.status() != Condition.Status.True)
+                .map(idle -> age(idle, now))
+                .anyMatch(idleFor ->
+                        idleFor.compareTo(REPORT_GRACE) >= 0 || idleFor.compareTo(brokenFor(conditions, now)) >= 0);
     }
 
     private static boolean isTrue(List<Condition> conditions, String type) {
@@ -73,13 +92,13 @@ public final class StalledCondition {
                         condition.type().equals("Ready") || condition.type().equals("Degraded"))
                 .map(condition -> age(condition, now))
                 .min(Duration::compareTo)
-                .filter(Duration::isPositive)
                 .orElse(Duration.ZERO);
     }
 
     private static Duration age(Condition condition, Instant now) {
         try {
-            return Duration.between(Instant.parse(condition.lastTransitionTime()), now);
+            Duration age = Duration.between(Instant.parse(condition.lastTransitionTime()), now);
+            return age.isNegative() ? Duration.ZERO : age;
         } catch (DateTimeParseException edited) {
             return Duration.ZERO;
         }

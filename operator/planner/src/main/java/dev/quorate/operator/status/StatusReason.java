@@ -27,7 +27,10 @@ public enum StatusReason {
     PruneFailed,
     ScheduleRefused,
     Restored,
+    RestoreWithdrawn,
     CredentialsRestored,
+    TenantsLocked,
+    PolicyNarrowed,
     Founded,
     Founding
 }

@@ -9,6 +9,7 @@ import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MemberStatus;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.backup.RestoreResult;
 import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
@@ -110,7 +111,10 @@ public record StatusWriter(
                 ProblemStatuses.tolerance(health),
                 lease,
                 claimPolicy(),
-                identity().isEmpty() ? null : AccessStatuses.of(observed));
+                identity().isEmpty() ? null : AccessStatuses.of(observed),
+                RestoreResult.of(observed.planningInputs().annotations())
+                        .map(RestoreResult::status)
+                        .orElse(null));
     }
 
     /** The chart's admission policy refuses to delete an Ensemble while this is Delete and the spec says Retain. */

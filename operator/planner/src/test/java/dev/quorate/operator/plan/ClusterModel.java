@@ -441,7 +441,8 @@ final class ClusterModel {
     }
 
     static int supportedLevel(String image) {
-        return switch (image) {
+        // A suffix names another build of the same level.
+        return switch (image.replaceFirst("-.*", "")) {
             case LATEST, OLD -> 3;
             case LATER -> 2;
             default -> 1;
@@ -730,6 +731,7 @@ final class ClusterModel {
                         Labels.DEFAULTS,
                         Labels.EPOCH,
                         Labels.RESTORE_REQUEST,
+                        Labels.RESTORE_RESULT,
                         Labels.ENDED_RESTORES,
                         Labels.RESTORED_AT));
     }

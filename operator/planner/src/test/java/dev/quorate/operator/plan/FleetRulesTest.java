@@ -142,6 +142,7 @@ class FleetRulesTest {
                 null,
                 null,
                 null,
+                null,
                 null);
         return Observations.of(observed, cluster.spec, status, Instant.EPOCH);
     }

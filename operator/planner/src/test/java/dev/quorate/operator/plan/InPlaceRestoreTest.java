@@ -100,7 +100,7 @@ class InPlaceRestoreTest {
         finishJob();
 
         assertThat(restore.restored).containsExactly("a.qbk", "b.qbk");
-        assertThat(Diagnosis.advice(cluster.observe())).map(Problem::reason).containsExactly(Reason.RestoreIgnored);
+        assertThat(Diagnosis.advice(cluster.observe())).isEmpty();
     }
 
     @Test

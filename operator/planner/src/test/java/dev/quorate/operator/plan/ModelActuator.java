@@ -43,7 +43,9 @@ final class ModelActuator implements StepExecutor.Generator {
             assertThat(steps).as("the steps of a planner that must converge").hasSizeLessThan(MAX_ROUNDS);
             cluster.settle();
             cluster.restore.reconcileJob();
-            Step step = Planner.plan(cluster.observe(), Set.of(refused)).step();
+            ObservedState view = cluster.observe();
+            cluster.restore.results.record(view);
+            Step step = Planner.plan(view, Set.of(refused)).step();
             perform(step);
             quiet = step instanceof Step.Wait || step instanceof Step.Done ? quiet + 1 : 0;
             steps.add(step);

@@ -4,7 +4,10 @@ import dev.quorate.operator.desired.backup.BackupJobs;
 import dev.quorate.operator.observe.ObservedStateMapper;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminatedBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
@@ -25,6 +28,12 @@ final class ModelJob {
 
     /** While true, the scheduler finds no node for the Job's Pod. */
     boolean unschedulable;
+
+    /** While true, the Job's container waits for its image. */
+    boolean imageMissing;
+
+    /** Whether new Pods get a native sidecar, which runs from the start, and exits with an error at the end. */
+    boolean hasSidecar;
 
     ModelJob(ClusterModel cluster) {
         this.cluster = cluster;
@@ -75,57 +84,109 @@ final class ModelJob {
 
     /** Whether the container runs, as far as Kubernetes knows. */
     boolean runs() {
-        return running().filter(ObservedStateMapper::isReady).isPresent();
+        return active().filter(ObservedStateMapper::isReady).isPresent();
     }
 
-    private Optional<Pod> running() {
+    private Optional<Pod> active() {
         return pods().stream()
-                .filter(pod -> pod.getStatus().getPhase().equals("Running"))
+                .filter(pod ->
+                        List.of("Pending", "Running").contains(pod.getStatus().getPhase()))
                 .findFirst();
+    }
+
+    /** Returns the Pod that was deleted on a lost node. */
+    Optional<Pod> terminating() {
+        return pods().stream().filter(Pod::isMarkedForDeletion).findFirst();
+    }
+
+    private boolean isOnReadyNode(Pod pod) {
+        return cluster.nodeState(pod.getSpec().getNodeName()) == NodeState.READY;
+    }
+
+    private void stop(Pod pod) {
+        if (isOnReadyNode(pod)) {
+            pods.remove(pod);
+        } else if (!pod.isMarkedForDeletion()) {
+            pod.getMetadata().setDeletionTimestamp(cluster.now().toString());
+        }
     }
 
     /** Starts or stops the Job's Pod, and returns whether a container has started. */
     boolean settle() {
+        terminating().ifPresent(this::stop);
+        active().filter(pod -> !isOnReadyNode(pod) && ObservedStateMapper.isReady(pod))
+                .ifPresent(pod -> setReady(pod, "False"));
         Job job = job().orElse(null);
+        if (job != null && job.isMarkedForDeletion() && pods.isEmpty()) {
+            delete();
+        }
         ModelPvc pvc = pvc().orElse(null);
-        if (job == null || job.getStatus() != null || pvc == null) {
+        if (job == null || job.isMarkedForDeletion() || job.getStatus() != null || pvc == null) {
             return false;
         }
         if (Boolean.TRUE.equals(job.getSpec().getSuspend())) {
-            running().ifPresent(pods::remove);
+            active().ifPresent(this::stop);
             return false;
         }
         String node = Objects.requireNonNullElse(
                 pvc.home, "node" + option("--id").map(Integer::valueOf).orElseThrow() % cluster.nodeCount);
         if (cluster.nodeState(node) != NodeState.READY) {
-            running().filter(ObservedStateMapper::isReady).ifPresent(pod -> setReady(pod, "False"));
             return false;
         }
         // The Pod of a node that has returned was evicted meanwhile.
-        running().filter(pod -> !ObservedStateMapper.isReady(pod)).ifPresent(pods::remove);
-        if (running().isPresent() || unschedulable || pvc.pending() || pvc.terminating()) {
-            return false;
+        active().filter(pod -> pod.getStatus().getPhase().equals("Running") && !ObservedStateMapper.isReady(pod))
+                .ifPresent(this::stop);
+        if (active().isEmpty() && !unschedulable && !pvc.pending() && !pvc.terminating()) {
+            pvc.home = node;
+            pods.add(pod(job, node));
         }
-        pvc.home = node;
+        Pod pending = active().filter(
+                        pod -> pod.getStatus().getPhase().equals("Pending") && !imageMissing && isOnReadyNode(pod))
+                .orElse(null);
+        if (pending != null) {
+            pending.getStatus().setPhase("Running");
+            pending.getStatus().getContainerStatuses().getFirst().setState(runningFromNow());
+            setReady(pending, "True");
+        }
+        return pending != null;
+    }
+
+    private Pod pod(Job job, String node) {
         Pod pod = new PodBuilder()
                 .withNewMetadata()
+                .withName("zk-restore-" + cluster.uid())
                 .withCreationTimestamp(cluster.now().toString())
                 .addToLabels(
                         "batch.kubernetes.io/controller-uid", job.getMetadata().getUid())
                 .endMetadata()
+                .withNewSpec()
+                .withNodeName(node)
+                .endSpec()
                 .withNewStatus()
-                .withPhase("Running")
+                .withPhase("Pending")
                 .addNewContainerStatus()
                 .withName(BackupJobs.RESTORE)
                 .withNewState()
-                .withNewRunning(cluster.now().toString())
+                .withNewWaiting("not found", "ImagePullBackOff")
                 .endState()
                 .endContainerStatus()
                 .endStatus()
                 .build();
-        setReady(pod, "True");
-        pods.add(pod);
-        return true;
+        if (hasSidecar) {
+            pod.getStatus()
+                    .setInitContainerStatuses(List.of(new ContainerStatusBuilder()
+                            .withName("mesh")
+                            .withState(runningFromNow())
+                            .build()));
+        }
+        setReady(pod, "False");
+        return pod;
+    }
+
+    private ContainerState runningFromNow() {
+        return new ContainerStateBuilder()
+                .withNewRunning(cluster.now().toString())
+                .build();
     }
 
     private void setReady(Pod pod, String status) {
@@ -147,15 +208,12 @@ final class ModelJob {
         if (!runs()) {
             return false;
         }
-        Pod pod = running().orElseThrow();
-        ContainerState state = pod.getStatus().getContainerStatuses().getFirst().getState();
-        state.setTerminated(new ContainerStateTerminatedBuilder()
-                .withExitCode(failure == null ? 0 : 5)
-                .withMessage(failure == null ? "{}" : "{\"error\": \"" + failure + "\"}")
-                .withStartedAt(state.getRunning().getStartedAt())
-                .withFinishedAt(cluster.now().toString())
-                .build());
-        state.setRunning(null);
+        Pod pod = active().orElseThrow();
+        terminate(
+                pod.getStatus().getContainerStatuses().getFirst(),
+                failure == null ? 0 : 5,
+                failure == null ? "{}" : "{\"error\": \"" + failure + "\"}");
+        pod.getStatus().getInitContainerStatuses().forEach(sidecar -> terminate(sidecar, 143, "The proxy was stopped"));
         pod.getStatus().setPhase(failure == null ? "Succeeded" : "Failed");
         if (!retried) {
             cluster.api.update(job().orElseThrow()
@@ -169,6 +227,38 @@ final class ModelJob {
                     .build());
         }
         return true;
+    }
+
+    private void terminate(ContainerStatus container, int code, String message) {
+        ContainerState state = container.getState();
+        state.setTerminated(new ContainerStateTerminatedBuilder()
+                .withExitCode(code)
+                .withMessage(message)
+                .withStartedAt(state.getRunning().getStartedAt())
+                .withFinishedAt(cluster.now().toString())
+                .build());
+        state.setRunning(null);
+    }
+
+    /** The Job stays for as long as its Pod does. */
+    void deleteInForeground() {
+        active().ifPresent(this::stop);
+        pods.removeIf(pod -> !pod.isMarkedForDeletion());
+        if (pods.isEmpty()) {
+            delete();
+        } else {
+            cluster.api.update(job().orElseThrow()
+                    .edit()
+                    .editMetadata()
+                    .withDeletionTimestamp(cluster.now().toString())
+                    .endMetadata()
+                    .build());
+        }
+    }
+
+    /** Deletes the terminating Pod by force. */
+    void forcePodOut() {
+        terminating().ifPresent(pods::remove);
     }
 
     void delete() {

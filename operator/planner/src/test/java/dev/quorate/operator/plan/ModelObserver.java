@@ -19,6 +19,7 @@ import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Refusals;
 import dev.quorate.operator.plan.state.TestReport;
+import dev.quorate.operator.plan.storage.ExpansionTimers;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import java.time.Instant;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the operator's observed state from a {@link ClusterModel}. */
@@ -48,6 +50,7 @@ final class ModelObserver {
     private record ServingPeriod(@Nullable String podUid, long sinceMs) {}
 
     private final ClusterModel cluster;
+    private final ExpansionTimers expansions = new ExpansionTimers();
     private final Map<Integer, ServingPeriod> periods = new TreeMap<>();
     private final SortedMap<Integer, Long> cutOffSinceMs = new TreeMap<>();
 
@@ -97,7 +100,12 @@ final class ModelObserver {
         return observed.with(new ObservedState.PlanningInputs(
                 cluster.now(),
                 cluster.replace,
-                new ObservedState.Timers(steadyMs(observed), cutOffMs(observed), cluster.balance.epochMs()),
+                new ObservedState.Timers(
+                        steadyMs(observed),
+                        cutOffMs(observed),
+                        cluster.balance.epochMs(),
+                        expansions.update(
+                                Stream.concat(pvcs.values().stream(), logPvcs.values().stream()), cluster.nowMs)),
                 new ObservedState.MemberNodes(zones(), nodeTroubles(), Set.copyOf(cluster.cordoned)),
                 annotations,
                 "operators",
@@ -120,6 +128,7 @@ final class ModelObserver {
 
     void forgetTimers() {
         periods.clear();
+        expansions.reset();
         cutOffSinceMs.clear();
     }
 

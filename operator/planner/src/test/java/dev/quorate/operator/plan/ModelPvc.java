@@ -217,7 +217,7 @@ final class ModelPvc {
                         .toList());
     }
 
-    private String capacity() {
+    String capacity() {
         return String.valueOf(object.getStatus().getCapacity().get("storage"));
     }
 

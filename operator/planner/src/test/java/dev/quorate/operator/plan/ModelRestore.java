@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,7 @@ final class ModelRestore {
     private static final long SLACK_MS = 30_000;
 
     final ModelJob job;
+    final ModelRestoreResults results;
 
     /** The PVCs that a switch has marked. */
     final List<ModelPvc> kept = new ArrayList<>();
@@ -84,6 +87,7 @@ final class ModelRestore {
     ModelRestore(ClusterModel cluster) {
         this.cluster = cluster;
         this.job = new ModelJob(cluster);
+        this.results = new ModelRestoreResults(cluster);
     }
 
     /** Requests a restore for the present cluster. */
@@ -125,6 +129,7 @@ final class ModelRestore {
     void onEnsembleDeleted() {
         endedEarlier.addAll(ended.keySet());
         ended.keySet().retainAll(reported);
+        results.onEnsembleDeleted();
         restartClock();
     }
 
@@ -182,6 +187,7 @@ final class ModelRestore {
         if (request == null || request.record(cluster.annotations).isEmpty()) {
             return;
         }
+        checkStuckPodIsNamed(request);
         waitedMs += unseenMs;
         unseenMs = 0;
         sawServing = !cluster.serving().isEmpty();
@@ -198,6 +204,24 @@ final class ModelRestore {
         check(
                 reported.contains(spec) || (!ended.containsKey(spec) && waitedMs < HOUR_MS + SLACK_MS),
                 "A request has not ended after " + waitedMs + " ms, with the cause: " + ended.get(spec));
+    }
+
+    private void checkStuckPodIsNamed(RestoreRequest request) {
+        job.terminating()
+                .filter(pod -> job.job().filter(Job::isMarkedForDeletion).isPresent()
+                        && Instant.parse(pod.getMetadata().getDeletionTimestamp())
+                                .plusSeconds(60)
+                                .isBefore(cluster.now())
+                        && !request.hasEnded(cluster.annotations))
+                .ifPresent(pod -> cluster.pvcs.values().stream()
+                        .filter(pvc -> pvc.staged()
+                                && !pvc.terminating()
+                                && pvc.identity().clusterId().equals(request.clusterId()))
+                        .flatMap(pvc -> Stream.ofNullable(pvc.restore()))
+                        .forEach(state -> check(
+                                state.endsWith("delete pod --force "
+                                        + pod.getMetadata().getName()),
+                                "A restore waits for a terminating Pod, and says: " + state)));
     }
 
     /** Forgets the causes for which a request may end. */
@@ -220,7 +244,7 @@ final class ModelRestore {
                                 .replacesClusterId()
                                 .equals(cluster.bootstrapped),
                 "The failed Job is deleted before its request is withdrawn");
-        job.delete();
+        job.deleteInForeground();
     }
 
     void userDeletesJob() {
@@ -327,6 +351,7 @@ final class ModelRestore {
                                     .file()
                                     .equals(pvc.backup),
                     "The switch begins without the verified backup");
+            results.onCommit();
         } else if (pvc.staged() && !next.containsKey(Labels.REMOVED)) {
             check(
                     pvc.identity().clusterId().equals(cluster.bootstrapped),

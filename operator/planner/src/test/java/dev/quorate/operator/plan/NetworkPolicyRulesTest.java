@@ -7,6 +7,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.Selectors;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.status.Notice;
 import dev.quorate.operator.status.StatusWriter;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
@@ -59,6 +60,26 @@ class NetworkPolicyRulesTest {
         cluster.objects.remove(DENY);
         cluster.reconcile();
         assertThat(ports(OUTSIDER)).contains(ADMIN);
+    }
+
+    @Test
+    void onlyTheStepThatClosesThePortsHasAnEvent() {
+        create(Defaults.ALL);
+        var status = new ModelStatus(cluster);
+        cluster.annotations.put(Labels.CLIENT_NAMESPACES, "shop");
+        status.reconcile();
+
+        addDenyPolicy();
+        status.reconcile();
+        cluster.annotations.put(Labels.CLIENT_NAMESPACES, "shop,search");
+        status.reconcile();
+
+        assertThat(status.notices)
+                .filteredOn(Notice::warning)
+                .singleElement()
+                .extracting(Notice::message)
+                .asString()
+                .contains("NetworkPolicy deny now selects", "Prometheus needs a rule for port 8080 in deny");
     }
 
     @Test
@@ -204,12 +225,16 @@ class NetworkPolicyRulesTest {
     }
 
     private void denyIngress() {
+        addDenyPolicy();
+        cluster.reconcile();
+    }
+
+    private void addDenyPolicy() {
         cluster.objects.put(
                 DENY,
                 Serialization.unmarshal(
                         "metadata: {name: deny}\nspec: {podSelector: {}, policyTypes: [Ingress]}",
                         NetworkPolicy.class));
-        cluster.reconcile();
     }
 
     private String access() {

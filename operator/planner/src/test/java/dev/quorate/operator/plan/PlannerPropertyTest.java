@@ -48,6 +48,7 @@ class PlannerPropertyTest {
 
     private static final int MIN_OBSERVATIONS = 5_000;
     private static final int ROUNDS = 60;
+    private static final int STATUS_ROUNDS = 5;
     private static final int MAX_LAG = 31;
     private static final int MAX_ROUNDS = 200;
     private static final int QUIET = 8;
@@ -279,11 +280,15 @@ class PlannerPropertyTest {
 
     private void play(Random random, BiConsumer<ClusterModel, Random> otherChange) {
         var cluster = ClusterModel.of(random.nextInt(4) * 2 + 1, random);
+        var status = new ModelStatus(cluster);
         Deque<ObservedState> observedStates = new ArrayDeque<>();
         for (int round = 0; round < ROUNDS; round++) {
             injectFault(cluster, random);
             otherChange.accept(cluster, random);
             observedStates.addFirst(cluster.observe());
+            if (round % STATUS_ROUNDS == 0) {
+                status.report(observedStates.getFirst(), Planner.plan(observedStates.getFirst()), List.of());
+            }
             ObservedState observed = random.nextInt(4) > 0
                     ? observedStates.getFirst()
                     : observedStates.stream()
@@ -293,6 +298,11 @@ class PlannerPropertyTest {
             new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed, random);
         }
         converge(cluster, random);
+        for (int wait = 0; wait < 2; wait++) {
+            ObservedState last = cluster.observe();
+            status.report(last, Planner.plan(last), List.of());
+            cluster.nowMs += cluster.spec.readyTimeoutSeconds() * 1000L;
+        }
     }
 
     /** Picks how many events the cache lags, usually a few. Observations can thus repeat and go back in time. */

@@ -7,6 +7,7 @@ import dev.quorate.crds.EnsembleSpecBuilder;
 import dev.quorate.crds.LogVolumeSpec;
 import dev.quorate.crds.ResourceSpec;
 import dev.quorate.crds.RestoreSpec;
+import dev.quorate.crds.RestoreStatus;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.plan.state.ObservedState;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Restores backups in place among seeded faults, changes of the spec, failing and deleted Jobs, long waits, and upgrades
- * and kills of the operator. {@link ModelRestore} has the invariants.
+ * and kills of the operator. {@link ModelRestore} and {@link ModelRestoreResults} have the invariants.
  */
 @Tag("integration")
 class RestorePropertyTest {
@@ -38,6 +39,7 @@ class RestorePropertyTest {
     private static final int ROUNDS = 50;
     private static final int MAX_LAG = 8;
 
+    private final Set<RestoreStatus.Phase> results = ConcurrentHashMap.newKeySet();
     private final LongAdder interruptedSwitches = new LongAdder();
     private final Set<String> causesOfEnds = ConcurrentHashMap.newKeySet();
 
@@ -47,6 +49,7 @@ class RestorePropertyTest {
 
         assertThat(interruptedSwitches.sum()).isPositive();
         assertThat(causesOfEnds).hasSize(2);
+        assertThat(results).hasSize(4);
     }
 
     private void play(Random random) {
@@ -57,10 +60,12 @@ class RestorePropertyTest {
                 cluster.spec, random.nextBoolean() ? storage : storage.withLog(new LogVolumeSpec("1Gi", null)));
         cluster.reconcile();
         cluster.preStopMs = random.nextInt(2) * 2_000L;
+        cluster.restore.job.hasSidecar = random.nextBoolean();
         for (int each = 0; each < RESTORES; each++) {
             restore(cluster, random);
         }
         causesOfEnds.addAll(cluster.restore.ended.values());
+        cluster.restore.results.ends.forEach(end -> results.add(end.phase()));
     }
 
     private void restore(ClusterModel cluster, Random random) {
@@ -103,6 +108,7 @@ class RestorePropertyTest {
         ModelRestore restore = cluster.restore;
         cluster.nodesReturn();
         restore.job.unschedulable = false;
+        restore.job.imageMissing = false;
         restore.maxPvcs = null;
         cluster.spec = cluster.spec.toBuilder().paused(false).build();
         for (int pass = 0; pass < 3; pass++) {
@@ -122,6 +128,7 @@ class RestorePropertyTest {
         assertThat(cluster.serving()).hasSize(cluster.spec.replicas());
         assertThat(cluster.allPvcs()).noneMatch(ModelPvc::staged);
         assertThat(restore.job.job()).isEmpty();
+        restore.results.checkIsCurrent();
         assertThat(restore.kept)
                 .allMatch(pvc -> pvc.removed() && !pvc.owned() && !pvc.toDelete(), "is kept")
                 .allMatch(pvc -> cluster.allPvcs().anyMatch(pvc::equals), "exists");
@@ -143,7 +150,7 @@ class RestorePropertyTest {
 
     private static void disturbJob(ClusterModel cluster, Random random) {
         ModelRestore restore = cluster.restore;
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(12)) {
             case 0, 1 -> restore.exitJob("The key is wrong");
             case 2 -> restore.job.exit("S3 is down", true);
             case 3 -> restore.userDeletesJob();
@@ -152,6 +159,13 @@ class RestorePropertyTest {
                 restore.userDeletesJob();
             }
             case 5 -> restore.job.unschedulable = random.nextInt(3) == 0;
+            case 8 -> restore.job.imageMissing = random.nextBoolean();
+            case 9 ->
+                restore.job
+                        .pvc()
+                        .map(pvc -> pvc.home)
+                        .ifPresent(node -> cluster.nodeFails(Integer.parseInt(node.substring("node".length()))));
+            case 10 -> restore.job.forcePodOut();
             case 6 -> {
                 restore.toolsImage = "tools:" + cluster.uid();
                 cluster.operatorRestarts();
@@ -208,6 +222,13 @@ class RestorePropertyTest {
     private void perform(ClusterModel cluster, List<ObservedState> views, Random random) {
         int lag = random.nextInt(4) > 0 ? 0 : random.nextInt(Math.min(views.size(), MAX_LAG));
         ObservedState view = views.get(lag);
+        cluster.api.maybeKill(random);
+        if (cluster.restore.results.record(view).isEmpty()) {
+            return;
+        }
+        if (lag == 0) {
+            cluster.restore.results.checkIsCurrent();
+        }
         Step step = Planner.plan(view, random.nextInt(8) == 0 ? Set.of(RuleName.RESTORE) : Set.of())
                 .step();
         if (lag == 0

@@ -112,15 +112,16 @@ public final class TenantRevoker implements Reconciler<Ensemble> {
             RestoredCredentials.message(
                             listed.listing(),
                             namespace -> grants.allows(namespace) && resources.namespaces.isWatched(namespace))
-                    .ifPresent(message -> new Events(client)
-                            .warn(
-                                    live,
-                                    StatusReason.CredentialsRestored.name(),
-                                    message,
-                                    Instant.now().truncatedTo(ChronoUnit.SECONDS)));
+                    .ifPresent(message -> warn(live, StatusReason.CredentialsRestored, message));
+            RestoredCredentials.locked(listed.listing())
+                    .ifPresent(message -> warn(live, StatusReason.TenantsLocked, message));
             state.finishRestoreReview();
         }
         return PERIOD;
+    }
+
+    private void warn(Ensemble ensemble, StatusReason reason, String message) {
+        new Events(client).warn(ensemble, reason.name(), message, Instant.now().truncatedTo(ChronoUnit.SECONDS));
     }
 
     /** A namespace that cannot be read keeps its access, and does not hold up the others. */

@@ -60,6 +60,21 @@ class BackupReportingTest {
     }
 
     @Test
+    void sidecarIsNamedOnlyIfItKeepsOurContainerFromStarting() {
+        String exited = "{name: mesh, state: {terminated: {exitCode: 143}}}";
+        String waits = "{name: mesh, state: {waiting: {reason: ErrImagePull, message: not found}}}";
+
+        assertThat(message("Failed", exited + ", {name: backup, state: {terminated: {exitCode: 1}}}"))
+                .isEqualTo("Exit code 1");
+        assertThat(message("Failed", exited)).contains("did not start", "container mesh");
+        assertThat(message("Other", waits)).contains("container mesh: ErrImagePull");
+    }
+
+    private static String message(String jobCondition, String containers) {
+        return status(jobCondition, containers).conditions().getFirst().message();
+    }
+
+    @Test
     void failuresDoNotPushOutTheRecordsOfGoodBackups() {
         var oldest = backup(1, Phase.Completed);
         var backups = List.of(oldest, backup(2, Phase.Completed), backup(3, Phase.Failed), backup(4, Phase.Running));

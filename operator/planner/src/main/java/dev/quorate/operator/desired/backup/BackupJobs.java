@@ -56,6 +56,9 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
     /** A backup that hangs would otherwise hold up all later ones of its schedule. */
     private static final Duration BACKUP_DEADLINE = Duration.ofHours(1);
 
+    /** With a small CPU request on a full node, the tool's own TLS handshake can outlast its default timeout. */
+    private static final Duration MEMBER_TIMEOUT = Duration.ofMinutes(1);
+
     private static final Duration KEEP_FINISHED_JOB = Duration.ofDays(1);
 
     /**
@@ -137,6 +140,7 @@ public record BackupJobs(ResourceNames names, EnsembleSpec spec, String image) {
         if (members.https()) {
             arguments.add("--cacert=" + pod.mountSecret("member-ca", names.memberCertificates(), TlsObjects.CA));
         }
+        arguments.add("--timeout=" + MEMBER_TIMEOUT.toSeconds() + "s");
         if (at != null) {
             arguments.add("--at=" + at);
         }

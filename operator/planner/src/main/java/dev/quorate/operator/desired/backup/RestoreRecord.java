@@ -39,6 +39,9 @@ public record RestoreRecord(
     /** A request ends once it has waited this long, because the user no longer expects the data to be replaced. */
     public static final Duration MAX_WAIT = Duration.ofHours(1);
 
+    /** The cause in the record of a request that has come back after its end. */
+    public static final String EARLIER_END = "the cause is no longer recorded";
+
     private static final ObjectMapper JSON = new ObjectMapper()
             .registerModule(new JavaTimeModule())
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);

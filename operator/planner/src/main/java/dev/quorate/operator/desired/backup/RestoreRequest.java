@@ -29,11 +29,15 @@ public record RestoreRequest(BackupSource backup, String key, String clusterId) 
                 .filter(restore -> restore.replacesClusterId().equals(annotations.get(Labels.FOUNDED)))
                 .map(restore -> new RestoreRequest(
                         restore.fromBackup(),
-                        InputHash.ofText(text(restore)),
+                        keyOf(restore),
                         owner.uid() + "-"
                                 + InputHash.ofText(
                                         text(restore) + " " + text(spec.storage()) + " " + recordedEpoch(annotations))
                                 + usedToken(restore.replacesClusterId())));
+    }
+
+    public static String keyOf(RestoreSpec restore) {
+        return InputHash.ofText(text(restore));
     }
 
     /**

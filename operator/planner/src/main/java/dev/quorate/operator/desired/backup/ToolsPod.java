@@ -27,6 +27,8 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpecBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRuleBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -212,13 +214,7 @@ final class ToolsPod {
         return new JobSpecBuilder()
                 .withBackoffLimit(RETRIES)
                 .withNewPodFailurePolicy()
-                .addNewRule()
-                .withAction("FailJob")
-                .withNewOnExitCodes()
-                .withOperator("In")
-                .withValues(PERMANENT_FAILURES)
-                .endOnExitCodes()
-                .endRule()
+                .withRules(containers.stream().map(ToolsPod::failJob).toList())
                 .endPodFailurePolicy()
                 .withNewTemplate()
                 .withMetadata(metadata(null))
@@ -241,6 +237,18 @@ final class ToolsPod {
                 .withVolumes(volumes)
                 .endSpec()
                 .endTemplate()
+                .build();
+    }
+
+    /** Without the container's name, the exit code of a mesh's sidecar would count too. */
+    private static PodFailurePolicyRule failJob(Container container) {
+        return new PodFailurePolicyRuleBuilder()
+                .withAction("FailJob")
+                .withNewOnExitCodes()
+                .withContainerName(container.getName())
+                .withOperator("In")
+                .withValues(PERMANENT_FAILURES)
+                .endOnExitCodes()
                 .build();
     }
 }

@@ -81,6 +81,9 @@ public final class Labels {
     /** Annotation on Ensembles and data PVCs: the keys of the requests that must not run again, separated by commas. */
     public static final String ENDED_RESTORES = "quorate.dev/ended-restores";
 
+    /** Annotation on Ensembles: what became of the last {@code spec.restore}, as JSON. It outlives the request. */
+    public static final String RESTORE_RESULT = "quorate.dev/restore-result";
+
     /** Annotation on Ensembles: when a restore has last replaced the data. */
     public static final String RESTORED_AT = "quorate.dev/restored-at";
 

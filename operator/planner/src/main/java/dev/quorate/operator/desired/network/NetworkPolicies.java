@@ -35,9 +35,11 @@ public final class NetworkPolicies {
     /** Linkerd's proxy and Istio's ambient mode carry all meshed traffic on these ports. */
     private static final List<Integer> MESH_PORTS = List.of(4143, 15008);
 
-    /** In Istio's ambient mode, the kubelet's probes come from this address. */
-    private static final NetworkPolicyPeer AMBIENT_PROBES =
-            new NetworkPolicyPeer(new IPBlock("169.254.7.127/32", List.of()), null, null);
+    /** In Istio's ambient mode, the kubelet's probes come from these addresses. */
+    private static final List<NetworkPolicyPeer> AMBIENT_PROBES = Stream.of(
+                    "169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128")
+            .map(block -> new NetworkPolicyPeer(new IPBlock(block, List.of()), null, null))
+            .toList();
 
     private NetworkPolicies() {}
 
@@ -100,7 +102,7 @@ public final class NetworkPolicies {
                 owner,
                 rule(List.of(ServerConfig.PEER_PORT), members),
                 rule(List.of(ServerConfig.CLIENT_PORT), concat(members, clients)),
-                rule(List.of(ServerConfig.ADMIN_PORT), concat(concat(members, admin), List.of(AMBIENT_PROBES))),
+                rule(List.of(ServerConfig.ADMIN_PORT), concat(concat(members, admin), AMBIENT_PROBES)),
                 rule(MESH_PORTS, concat(concat(members, clients), admin)));
     }
 

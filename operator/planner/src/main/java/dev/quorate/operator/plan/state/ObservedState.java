@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,16 +73,19 @@ public record ObservedState(
             Defaults defaults) {}
 
     /**
-     * Durations by member id. They cover only what this operator process has observed.
+     * Durations, by member id unless stated otherwise. They cover only what this operator process has observed.
      *
      * @param steadyMs how long each member has been continuously serving, or continuously not serving
      * @param cutOffMs how long each member has been searching for a leader while one exists
      * @param epochMs how long the leader's epoch has lasted
+     * @param growingMs by name, how long each PVC has had less capacity than it requests
      */
-    public record Timers(Map<Integer, Long> steadyMs, Map<Integer, Long> cutOffMs, long epochMs) {
+    public record Timers(
+            Map<Integer, Long> steadyMs, Map<Integer, Long> cutOffMs, long epochMs, Map<String, Long> growingMs) {
         public Timers {
             steadyMs = Map.copyOf(steadyMs);
             cutOffMs = Map.copyOf(cutOffMs);
+            growingMs = Map.copyOf(growingMs);
         }
     }
 
@@ -120,7 +124,7 @@ public record ObservedState(
         public static final PlanningInputs NONE = new PlanningInputs(
                 Instant.EPOCH,
                 new TreeSet<>(),
-                new Timers(Map.of(), Map.of(), 0),
+                new Timers(Map.of(), Map.of(), 0, Map.of()),
                 new MemberNodes(Map.of(), Map.of(), Set.of()),
                 Map.of(),
                 "default",
@@ -204,6 +208,22 @@ public record ObservedState(
                 old.operatorNamespace,
                 old.logPvcs,
                 others));
+    }
+
+    /** Returns a copy in which the Ensemble has this annotation. */
+    public ObservedState withAnnotation(String key, String value) {
+        PlanningInputs old = planningInputs;
+        var annotations = new HashMap<>(old.annotations);
+        annotations.put(key, value);
+        return with(new PlanningInputs(
+                old.time,
+                old.replace,
+                old.timers,
+                old.nodes,
+                annotations,
+                old.operatorNamespace,
+                old.logPvcs,
+                old.refusals));
     }
 
     /** Returns a copy with other {@link MemberNodes#unfitForLeader}. */

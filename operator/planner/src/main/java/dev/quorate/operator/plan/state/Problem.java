@@ -122,4 +122,9 @@ public record Problem(Reason reason, Explanation explanation) {
     public Severity severity() {
         return reason.severity();
     }
+
+    /** Whether the problem ends without a person. */
+    public boolean resolvesItself() {
+        return severity() == Severity.TRANSIENT || severity() == Severity.PLANNED;
+    }
 }

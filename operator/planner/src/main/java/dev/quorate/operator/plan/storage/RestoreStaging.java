@@ -2,6 +2,7 @@ package dev.quorate.operator.plan.storage;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.backup.RestoreRequest;
+import dev.quorate.operator.desired.backup.RestoreResult;
 import dev.quorate.operator.desired.meta.ClusterIdentity;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.plan.state.IdentityResolver;
@@ -58,12 +59,12 @@ public final class RestoreStaging {
                 .filter(request -> !request.hasEnded(observed.planningInputs().annotations()));
     }
 
-    /** Reports a request for another cluster, unless the present one was restored from its file. */
+    /** Reports a request for another cluster, unless it has had its end. */
     public static Optional<Problem> ignored(ObservedState observed) {
         return Optional.ofNullable(observed.spec().restore())
                 .filter(restore -> request(observed).isEmpty()
-                        && !RestoreRules.restoredFrom(observed)
-                                .equals(Optional.of(restore.fromBackup().file())))
+                        && !RestoreResult.isPast(
+                                restore, observed.planningInputs().annotations(), RestoreRules.restoredFrom(observed)))
                 .map(restore -> new Problem(
                         Problem.Reason.RestoreIgnored,
                         "spec.restore is ignored, because its replacesClusterId is not status.clusterId"));

@@ -35,6 +35,9 @@ public final class VolumeRules {
     /** A kubelet that can grow a mounted file system does so within about two minutes. */
     private static final Duration ONLINE_RESIZE = Duration.ofMinutes(5);
 
+    /** An expansion that has had no effect for this long is no longer taken for work in progress. */
+    private static final Duration EXPANSION_LIMIT = Duration.ofMinutes(15);
+
     private VolumeRules() {}
 
     /** Expands the next PVC that is too small, once no other expansion is in progress. Urgent ones do not wait. */
@@ -132,14 +135,37 @@ public final class VolumeRules {
                 Reason.DiskShort,
                 "Disk space is low on " + members + (refused ? ", and writes that grow the data are rejected" : "")
                         + ". Raise spec.storage.size (now "
-                        + sizes(observed) + "), or delete data that is not needed"));
+                        + sizes(observed) + "), or delete data that is not needed"
+                        + overdue(observed)
+                                .map(pvc -> ". PVC " + pvc.name() + " has not grown to "
+                                        + pvc.volume().size() + " for " + EXPANSION_LIMIT.toMinutes()
+                                        + " minutes: see its Events")
+                                .orElse("")));
+    }
+
+    /** Whether the storage provider is expanding a volume, and none is overdue. */
+    public static boolean isExpanding(ObservedState observed) {
+        return all(observed).anyMatch(VolumeRules::isGrowing)
+                && overdue(observed).isEmpty();
+    }
+
+    /** Returns a PVC whose volume should have grown by now. */
+    public static Optional<ObservedPvc> overdue(ObservedState observed) {
+        return all(observed)
+                .filter(pvc -> observed.planningInputs().timers().growingMs().getOrDefault(pvc.name(), 0L)
+                        >= EXPANSION_LIMIT.toMillis())
+                .findFirst();
+    }
+
+    /** Whether the PVC's capacity is still below its request. */
+    static boolean isGrowing(ObservedPvc pvc) {
+        return isLess(pvc.volume().capacity(), pvc.volume().size());
     }
 
     /** Returns the member PVCs whose capacity is still below their request. */
     private static List<ObservedPvc> growing(ObservedState observed, Membership membership) {
         return pvcs(observed, membership).stream()
-                .filter(pvc -> pvc.volume().capacity() != null
-                        && isLess(pvc.volume().capacity(), pvc.volume().size()))
+                .filter(VolumeRules::isGrowing)
                 .toList();
     }
 

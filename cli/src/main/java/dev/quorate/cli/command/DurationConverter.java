@@ -1,4 +1,4 @@
-package dev.quorate.cli;
+package dev.quorate.cli.command;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -11,9 +11,17 @@ import picocli.CommandLine.TypeConversionException;
  * Parses a duration option such as {@code 500ms}, {@code 1h30m} or {@code 30d}. The numbers must be whole. fabric8's
  * parser skips what it does not know, and so reads {@code 1.5h} as five hours.
  */
-final class DurationConverter implements ITypeConverter<Duration> {
+public final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern PART = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
     private static final Duration MAX = Duration.ofDays(36_500);
+
+    /** Also accepts {@code 0}, for an option that it turns off. */
+    public static final class OrZero implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return text.matches("0(ms|s|m|h|d)?") ? Duration.ZERO : new DurationConverter().convert(text);
+        }
+    }
 
     @Override
     public Duration convert(String text) {
