@@ -150,9 +150,9 @@ class TestScriptsTest {
     @ParameterizedTest
     @CsvSource({
         "outer/inner/src/A.java, -pl outer/inner -amd",
-        "outer/src/A.java docs/a.md other/a, '-pl other,outer -amd'",
+        "outer/src/A.java notes/a.txt other/a, '-pl other,outer -amd'",
         "other/a bin/lib/a, -T1 validate",
-        "docs/a.md, no call"
+        "notes/a.txt, no call"
     })
     void changeSelectsTheModulesThatHoldItsFiles(String files, String selection) throws Exception {
         replace("bin/maven", "echo \"$*\" >target/calls; echo '[INFO] Building inner 1.0 [1/1]'");
