@@ -17,6 +17,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * takes 1 ms, and a pause takes no real time.
  */
 final class PausedHistory implements AutoCloseable {
+    /** The member needs this setting, because its first snapshot comes after a random part of that count. */
+    static final String NO_SNAPSHOTS = "snapCount=1000000000";
+
     private final InProcessEnsemble ensemble;
     private final AdminProxy proxy;
 

@@ -45,7 +45,7 @@ class UndoModelTest {
     void undoRestoresTheSelectionAndAccountsForEachZnode(Seeds seeds, @TempDir Path folder) throws Exception {
         boolean hasMore = true;
         for (int round = 0; hasMore; round++) {
-            try (var ensemble = new InProcessEnsemble(folder.resolve("round-" + round), 1);
+            try (var ensemble = new InProcessEnsemble(folder.resolve("round-" + round), 1, PausedHistory.NO_SNAPSHOTS);
                     var clock = new PausedHistory(ensemble);
                     var relay = new RacingRelay(ensemble.socketAddress(1));
                     var other = connect(ensemble);

@@ -36,7 +36,7 @@ function rateCells({ reads, writes, writtenBytes }, sample) {
 /** @param {boolean} partial */
 const idle = (partial) =>
   partial
-    ? blank('alert', 'The load is unknown', 'The members that are counted had only pings, but a member is left out.')
+    ? blank('alert', 'The load is unknown', 'A member is left out, and the others have counted no request.')
     : blank('pulse', 'No requests', 'The clients sent only pings during the last sample.');
 
 /** @param {Load['sample']['clients'][number]} busy @param {Load} load */

@@ -69,7 +69,9 @@ export const clientsPage = component([], () => {
   return () => {
     const tab = route.value.query.tab ?? 'sessions';
     const halt = loadPaused.value ? 'Paused' : (load.failure || isOutdated()) && 'Not current';
-    const remarks = new Set([sessions, load, slow].flatMap((task) => task.result?.remarks ?? []));
+    const allRemarks = [sessions, load, slow].flatMap((task) => task.result?.remarks ?? []);
+    // The calls can word the cause differently, which follows the colon.
+    const remarks = new Map(allRemarks.map((remark) => [remark.split(': ')[0], remark]));
     return (
       missingRequirement(
         'Clients',
@@ -79,7 +81,7 @@ export const clientsPage = component([], () => {
         remarks.size > 0 &&
           notice(
             'warn',
-            [...remarks].map((remark) => el('p', sentence(remark))),
+            [...remarks.values()].map((remark) => el('p', sentence(remark))),
           ),
         loadCards(
           load,

@@ -148,8 +148,8 @@ export const locksTable = ({ locks, denied, unanswered, partial }, filter) => [
   denied.length + unanswered.length > 0 &&
     notice(
       'warn',
-      el('b', 'The holders of some kazoo locks are not confirmed, or a semaphore of kazoo may be missing. '),
-      'The first in line holds a lock, unless one that is not ephemeral precedes it. ',
+      el('b', 'The holders of some kazoo locks are not confirmed, and kazoo semaphores may be missing. '),
+      'The first client in line holds a lock, unless a contender with a persistent znode precedes it. ',
       denied.length > 0 && `The console's login may not read some znodes, such as ${denied.join(', ')}. `,
       unanswered.length > 0 && `The console's session got no answer for some znodes, such as ${unanswered.join(', ')}.`,
     ),

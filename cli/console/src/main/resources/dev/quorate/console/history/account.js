@@ -22,7 +22,7 @@ const REASONS = [
   ['BLOCKED', 'blocked', 'An ephemeral znode has the path of these, or that of an ancestor.'],
   [
     'CREATED',
-    'created, not deleted',
+    'created, still there',
     'The selected changes created these, and they still exist. An undo deletes nothing.',
   ],
 ];
