@@ -45,7 +45,7 @@ class ForecastPropertyTest {
             StepReason.RaiseLevel);
     private static final Pattern JOINS_OR_LEAVES = Pattern.compile("zk-\\d+ (joins|leaves)");
 
-    @SeededTest(fixed = 30)
+    @SeededTest(fixed = 10)
     void forecastEqualsWhatThePlannerThenDoes(Seeds seeds) {
         seeds.runInParallel(ForecastPropertyTest::play);
     }

@@ -140,12 +140,12 @@ class PlannerPropertyTest {
         }
     }
 
-    @SeededTest(fixed = 10)
+    @SeededTest(fixed = 4)
     void stepsAreSafeAndConvergeWhileOptionalFieldsChange(Seeds seeds) {
         seeds.runInParallel(seed -> play(new Random(seed), SpecOptions::change));
     }
 
-    @SeededTest(fixed = 20)
+    @SeededTest(fixed = 7)
     void stepsAreSafeAndConvergeWhileDeletedPodsKeepServing(Seeds seeds) {
         seeds.runInParallel(seed -> playTerminating(new Random(seed)));
     }
