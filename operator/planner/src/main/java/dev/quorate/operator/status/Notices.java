@@ -57,7 +57,8 @@ public final class Notices {
     public static List<Notice> between(@Nullable EnsembleStatus before, EnsembleStatus after, List<Notice> published) {
         var notices = new ArrayList<Notice>();
         for (Condition condition : transitions(before, after)) {
-            if (published.stream().noneMatch(notice -> notice.reason().equals(condition.reason()))) {
+            if (published.stream().noneMatch(notice -> notice.reason().equals(condition.reason()))
+                    && !repeatsEndedRestore(condition, after)) {
                 notices.add(
                         new Notice(isWarning(condition, isDegraded(after)), condition.reason(), message(condition)));
             }
@@ -66,6 +67,13 @@ public final class Notices {
         levelRaise(before, after)
                 .ifPresent(message -> notices.add(new Notice(false, StepReason.RaiseLevel.name(), message)));
         return notices;
+    }
+
+    /** Ready is False again whenever a failed request returns to the spec, but its end has had its Event. */
+    private static boolean repeatsEndedRestore(Condition condition, EnsembleStatus status) {
+        return condition.reason().equals(Reason.RestoreFailed.name())
+                && status.restore() != null
+                && status.restore().phase() != RestoreStatus.Phase.Running;
     }
 
     public static String message(Condition condition) {

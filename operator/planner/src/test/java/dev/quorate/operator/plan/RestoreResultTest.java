@@ -79,6 +79,11 @@ class RestoreResultTest {
 
         assertThat(result().phase()).isEqualTo(Phase.Withdrawn);
         assertThat(ModelStatus.ifTrue(status.current(), "Ready")).isEmpty();
+        restore.set(null);
+        run();
+        restore.set(failed);
+        run();
+        assertThat(events()).containsExactly("RestoreFailed", "RestoreWithdrawn");
     }
 
     @Test
