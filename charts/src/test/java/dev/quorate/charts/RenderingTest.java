@@ -66,7 +66,7 @@ class RenderingTest {
 
     @Test
     void operatorKeepsTheDefaultUpdateStrategy() {
-        assertThat(Chart.render()).contains("kind: \"Deployment\"").doesNotContain("strategy:");
+        assertThat(Chart.render()).contains("kind: Deployment").doesNotContain("strategy:");
     }
 
     @Test
