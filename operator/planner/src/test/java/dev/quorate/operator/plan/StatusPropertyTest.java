@@ -287,7 +287,7 @@ class StatusPropertyTest {
                 }
                 case HIBERNATE -> {
                     spec.hibernated(true);
-                    yield cluster.pods::isEmpty;
+                    yield () -> cluster.pods.isEmpty();
                 }
             };
             cluster.spec = spec.build();
