@@ -154,7 +154,7 @@ class ZooKeeperCveTest {
                     .isGreaterThanOrEqualTo(400);
             assertThat(member.admin().send("POST", path, "{}", login).statusCode())
                     .as(path)
-                    .isIn(401, 404);
+                    .isEqualTo(path.startsWith("/commands/") ? 403 : 401);
         }
     }
 
