@@ -111,7 +111,7 @@ class SubtreeCommandsTest {
             assertThat(counted.requests.getAndSet(0)).as("ls").isLessThan(30);
 
             assertThat(cli.ok("delete", "-ry", top).out()).isEqualTo("Deleted 3,000 znodes\n");
-            assertThat(counted.requests.get()).as("delete").isLessThan(100);
+            assertThat(counted.requests.get()).as("delete").isLessThan(100 + parents(paths));
         }
         assertThat(client.exists(top, false)).isNull();
     }
@@ -153,7 +153,7 @@ class SubtreeCommandsTest {
                     .env("QUORATE_DIGEST_USER", "slow")
                     .env("QUORATE_PASSWORD_FILE", password.toString());
             assertThat(tenant.ok("delete", "-ry", "/old").out()).isEqualTo("Deleted 3,000 znodes\n");
-            assertThat(counted.requests.get()).isLessThan(100);
+            assertThat(counted.requests.get()).isLessThan(100 + parents(Shape.BUSHY.paths("/old")));
             tenant.fails(ExitCode.NOT_FOUND, "stat", "/old");
         }
     }
@@ -177,6 +177,14 @@ class SubtreeCommandsTest {
                     .filteredOn(line -> line.contains("\"delete\"") && line.contains("\"/seen"))
                     .hasSameSizeAs(paths);
         });
+    }
+
+    /** A delete reads the ACL of each parent, which no multi can do. */
+    private static int parents(List<String> paths) {
+        return (int) paths.stream()
+                .map(path -> path.substring(0, path.lastIndexOf('/')))
+                .distinct()
+                .count();
     }
 
     @Test
