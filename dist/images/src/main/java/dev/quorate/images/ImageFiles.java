@@ -1,5 +1,6 @@
 package dev.quorate.images;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -26,6 +27,11 @@ public record ImageFiles(
         var files =
                 new ImageFiles(sources, Architecture.ofThisMachine(), null, Instant.EPOCH.plusSeconds(1), reproducible);
         return files.stage(Product.SERVER, jars, work).entryPoint(Product.SERVER);
+    }
+
+    /** Returns the JVM flags of the operator's image. */
+    public static List<String> operatorOptions(Path sources) throws IOException {
+        return Product.OPERATOR.allOptions(sources);
     }
 
     /** Replaces the directory {@code work}. It then holds the image in {@code root}, and the logs of its build. */

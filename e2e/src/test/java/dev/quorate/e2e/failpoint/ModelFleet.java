@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * Serves a fleet of simulated one-member Ensembles to the operator that {@code bin/benchmark --features} measures. The
- * arguments are a folder and the number of Ensembles. It runs without the test libraries, until its input closes.
+ * Serves a fleet of simulated Ensembles to the operator that {@code bin/benchmark} measures. The arguments are a
+ * folder, the number of Ensembles, and the members of each. It runs without the test libraries, until its input closes.
  */
 final class ModelFleet {
     private static final int POLL_MS = 20;
@@ -25,6 +25,7 @@ final class ModelFleet {
 
     public static void main(String[] args) throws Exception {
         int size = Integer.parseInt(args[1]);
+        int members = Integer.parseInt(args[2]);
         try (var api = ApiServer.start(Path.of(args[0], "objects.json"));
                 var client = new KubernetesClientBuilder()
                         .withConfig(new ConfigBuilder()
@@ -34,14 +35,15 @@ final class ModelFleet {
                                 .withRequestTimeout(120_000)
                                 .build())
                         .build();
-                var kubelet = new ModelKubelet(client, "127.91.0", 1)) {
+                var kubelet = new ModelKubelet(client, "127.91.0", members)) {
             client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class))
                     .create();
             for (int i = 0; i < size; i++) {
                 var ensemble = new Ensemble();
                 ensemble.setMetadata(new ObjectMetaBuilder().withName("e" + i).build());
-                ensemble.setSpec(EnsembleSpec.of(1, "model", StorageSpec.defaults()));
+                ensemble.setSpec(EnsembleSpec.of(members, "model", StorageSpec.defaults()));
                 client.resource(ensemble).create();
+                kubelet.members("e" + i).startAtHighestLevel();
             }
             try (var ensembles = client.resources(Ensemble.class).inform()) {
                 System.out.println("API server: " + api.url());

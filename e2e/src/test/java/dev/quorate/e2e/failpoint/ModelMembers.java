@@ -107,6 +107,11 @@ final class ModelMembers {
         return Response.of(202, new HandOverResponse("handing over"));
     }
 
+    /** As the members of a release do, so that no raise of the level is due. */
+    synchronized void startAtHighestLevel() {
+        level = SUPPORTED_LEVEL;
+    }
+
     synchronized int level() {
         return level;
     }

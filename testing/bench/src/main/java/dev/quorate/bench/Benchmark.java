@@ -286,7 +286,10 @@ public final class Benchmark implements Callable<Integer> {
         if (comparison.isSelected()) {
             return names == null && ComparisonOptions.DEFAULT_ROWS.contains(row.name());
         }
-        return names == null && row.stage() != Stage.AGING && (!quick || QUICK_ROWS.contains(row.name()));
+        return names == null
+                && row.stage() != Stage.AGING
+                && row.stage() != Stage.OLD_PODS
+                && (!quick || QUICK_ROWS.contains(row.name()));
     }
 
     private CommandLine.ParameterException usage(String message) {

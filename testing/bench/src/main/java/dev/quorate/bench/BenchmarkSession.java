@@ -194,6 +194,7 @@ final class BenchmarkSession {
                 || contender == null
                 || side.product() == Product.ETCD
                 || stage == Stage.QUIET
+                || stage == Stage.OLD_PODS
                 || stage == Stage.LEADER_CHANGES
                 || stage == Stage.FULL_RESTART
                 || stage == Stage.RUNTIME_RESTART) {

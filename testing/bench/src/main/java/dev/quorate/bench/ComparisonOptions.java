@@ -152,6 +152,7 @@ final class ComparisonOptions {
                 Product.QUORATE,
                 String.join(File.pathSeparator, jars),
                 inPods ? Image.unpack(tar) : null,
-                Files.isRegularFile(options) ? options : null);
+                Files.isRegularFile(options) ? options : null,
+                false);
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.bench.server.ClassArchives;
 import dev.quorate.bench.server.Members;
 import dev.quorate.bench.server.Pod;
 import dev.quorate.bench.server.ProcessSettings;
+import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Side;
 import dev.quorate.bench.server.Tarball;
 import java.io.IOException;
@@ -63,9 +64,8 @@ final class Contenders {
             case RUNTIME_RESTART -> new RestartContender(Members.start(side, 3, withRuntime(side)));
             case START -> new StartContender(side, inPod(side, requireNonNull(pod)));
             case COLD -> new PodContender(side, inPod(side, requireNonNull(pod)), plan);
-            case QUIET ->
-                new QuietContender(
-                        Members.start(side, 3, inPod(side, requireNonNull(pod).withoutCpuLimit())), plan);
+            case QUIET -> QuietContender.young(quietPods(side), plan);
+            case OLD_PODS -> QuietContender.old(quietPods(side), plan);
             case CAPACITY ->
                 new CapacityContender(side, inPod(side, requireNonNull(pod).withoutCpuLimit()));
             case TREE -> new TreeContender(side, archives.addTo(settings, side), znodes);
@@ -83,9 +83,14 @@ final class Contenders {
         return known;
     }
 
+    private Members quietPods(Side side) throws IOException, InterruptedException {
+        return Members.start(side, 3, inPod(side, requireNonNull(pod).withoutCpuLimit()));
+    }
+
     private ProcessSettings inPod(Side side, Pod limits) throws IOException, InterruptedException {
         ProcessSettings plain = settings.withoutRecordings();
-        return (side.image() == null ? archives.addTo(plain, side) : plain).withPod(limits);
+        return (side.image() == null && side.product() != Product.ETCD ? archives.addTo(plain, side) : plain)
+                .withPod(limits);
     }
 
     private Contender warm(Side side, ProcessSettings chosen) throws IOException, InterruptedException {

@@ -13,7 +13,7 @@ import dev.quorate.bench.server.Members;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,18 +32,31 @@ final class QuietContender implements Contender {
     private static final double BYTES_PER_MIB = 1 << 20;
     private static final double MILLI = 1000;
     private static final int WINDOWS_BEFORE_IDLE = 2;
+    private static final int WINDOWS_BEFORE_OLD = 29;
     private static final int WINDOWS_AFTER_LOAD = 5;
 
     private final Members members;
     private final Plan plan;
-    private final Map<Workload.Quiet, FutureTask<Sample>> phases = new EnumMap<>(Map.of(
-            Workload.Quiet.IDLE, new FutureTask<>(this::idle),
-            Workload.Quiet.WRITING, new FutureTask<>(this::writing),
-            Workload.Quiet.AFTER_LOAD, new FutureTask<>(this::afterLoad)));
+    private final Map<Workload, FutureTask<Sample>> phases = new LinkedHashMap<>();
 
-    QuietContender(Members members, Plan plan) {
+    private QuietContender(Members members, Plan plan) {
         this.members = members;
         this.plan = plan;
+    }
+
+    static QuietContender young(Members members, Plan plan) {
+        var pods = new QuietContender(members, plan);
+        pods.phases.put(Workload.Quiet.IDLE, new FutureTask<>(() -> pods.idle(WINDOWS_BEFORE_IDLE, 1)));
+        pods.phases.put(Workload.Quiet.WRITING, new FutureTask<>(pods::writing));
+        pods.phases.put(Workload.Quiet.AFTER_LOAD, new FutureTask<>(pods::afterLoad));
+        return pods;
+    }
+
+    /** Two windows hold one of the collections with which an idle member returns memory. */
+    static QuietContender old(Members members, Plan plan) {
+        var pods = new QuietContender(members, plan);
+        pods.phases.put(new Workload.OldPods(), new FutureTask<>(() -> pods.idle(WINDOWS_BEFORE_OLD, 2)));
+        return pods;
     }
 
     @Override
@@ -60,15 +73,15 @@ final class QuietContender implements Contender {
     @Override
     public Sample measure(Workload workload) throws IOException, InterruptedException {
         try {
-            return requireNonNull(phases.get((Workload.Quiet) workload)).get();
+            return requireNonNull(phases.get(workload)).get();
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         }
     }
 
-    private Sample idle() throws IOException, InterruptedException {
-        Thread.sleep(plan.longColdWindow().multipliedBy(WINDOWS_BEFORE_IDLE));
-        return window();
+    private Sample idle(int windowsBefore, int windows) throws IOException, InterruptedException {
+        Thread.sleep(plan.longColdWindow().multipliedBy(windowsBefore));
+        return sample(windows);
     }
 
     private Sample writing() throws IOException, InterruptedException {
@@ -77,7 +90,7 @@ final class QuietContender implements Contender {
             byte[] data = Znodes.data(Workload.SMALL);
             client.createAll(List.of("/quiet"), data);
             var writes = timer.scheduleAtFixedRate(() -> write(client, data), 0, 1, TimeUnit.SECONDS);
-            Sample sample = window();
+            Sample sample = sample(1);
             if (writes.isDone()) {
                 throw new IOException(writes.exceptionNow());
             }
@@ -107,14 +120,14 @@ final class QuietContender implements Contender {
                         Duration.ZERO,
                         plan.coldWindow()));
         Thread.sleep(plan.longColdWindow().multipliedBy(WINDOWS_AFTER_LOAD - 1));
-        return window();
+        return sample(1);
     }
 
-    /** Returns the CPU use during one window, and the memory at its end. Both are means over the members. */
-    private Sample window() throws IOException, InterruptedException {
+    /** Returns the CPU use during the windows, and the memory at their end. Both are means over the members. */
+    private Sample sample(int windows) throws IOException, InterruptedException {
         long cpuNanos = members.cpuNanos();
         long startNanos = System.nanoTime();
-        Thread.sleep(plan.longColdWindow());
+        Thread.sleep(plan.longColdWindow().multipliedBy(windows));
         double cpus = (double) (members.cpuNanos() - cpuNanos) / (System.nanoTime() - startNanos);
         long residentBytes = 0;
         for (MemberProcess member : members.processes()) {

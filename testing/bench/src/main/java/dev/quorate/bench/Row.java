@@ -35,11 +35,12 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
     private static final double SLOW_FSYNC_MS = 2;
 
     boolean appliesTo(Product product) {
-        return workload.appliesTo(product) && !((stage == Stage.TLS || stage.inPod()) && product == Product.ETCD);
+        boolean withoutEtcd = stage == Stage.TLS || (stage.inPod() && stage != Stage.OLD_PODS);
+        return workload.appliesTo(product) && !(withoutEtcd && product == Product.ETCD);
     }
 
     boolean appliesTo(Side side) {
-        return appliesTo(side.product()) && side.runs(stage.inPod());
+        return appliesTo(side.product()) && side.runs(stage.inPod()) && (!side.peerTls() || stage == Stage.OLD_PODS);
     }
 
     /** Throws if a write was faster than the delays of the stage allow. */
@@ -212,6 +213,8 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
                         "resident memory with 50,000 znodes, after a load",
                         Workload.Quiet.AFTER_LOAD,
                         Figure.MEMORY),
+                old("old-idle-cpu", "CPU", Figure.CPU),
+                old("old-idle-memory", "resident memory", Figure.MEMORY),
                 new Row("capacity", "Pod: znodes that fit", Stage.CAPACITY, OnMember.CAPACITY, Figure.ZNODES),
                 new Row("restart", "restart, " + tree, Stage.TREE, OnMember.RESTART, Figure.TIME),
                 new Row("restart-large", "restart, " + largeTree, Stage.LARGE_TREE, OnMember.RESTART, Figure.TIME),
@@ -238,6 +241,10 @@ record Row(String name, String title, Stage stage, Workload workload, Figure fig
 
     private static Row quiet(String name, String title, Workload workload, Figure figure) {
         return new Row(name, "Pod: " + title, Stage.QUIET, workload, figure);
+    }
+
+    private static Row old(String name, String title, Figure figure) {
+        return new Row(name, "Pod: idle member at minute 30, " + title, Stage.OLD_PODS, new Workload.OldPods(), figure);
     }
 
     private static Row gap(String name, String title, LeaderChange change) {

@@ -84,6 +84,9 @@ public final class SideOptions {
         }
         if (only.contains("zookeeper")) {
             sides.add(zooKeeper("ZooKeeper"));
+            if (rows.stream().anyMatch(row -> row.stage() == Stage.OLD_PODS)) {
+                sides.add(new Side("ZooKeeper, TLS", Product.ZOOKEEPER, Build.zooKeeperClassPath(), null, null, true));
+            }
         }
         if (only.contains("etcd") && applies(rows, Product.ETCD)) {
             Optional.ofNullable(etcd)

@@ -35,6 +35,8 @@ enum Stage {
     COLD,
     /** Pods without a CPU limit that have little to do. They are young only once, so there is one run. */
     QUIET,
+    /** The same without any client, until their compilers have little left to do. etcd takes part, and ZooKeeper twice. */
+    OLD_PODS,
     /** A new standalone member for each measurement, without a CPU limit. */
     CAPACITY,
     TREE,
@@ -47,7 +49,7 @@ enum Stage {
 
     /** Whether the members' age decides the result. */
     boolean runsOnce() {
-        return this == AGING || this == QUIET;
+        return this == AGING || this == QUIET || this == OLD_PODS;
     }
 
     boolean hasSlowFsync() {
@@ -56,6 +58,6 @@ enum Stage {
 
     /** Whether each member has the limits of a Pod, and Quorate runs from the files of its image. */
     boolean inPod() {
-        return this == START || this == COLD || this == QUIET || this == CAPACITY;
+        return this == START || this == COLD || this == QUIET || this == OLD_PODS || this == CAPACITY;
     }
 }

@@ -103,6 +103,14 @@ sealed interface Workload {
         AFTER_LOAD
     }
 
+    /** Pods that have had no client for half an hour. */
+    record OldPods() implements Workload {
+        @Override
+        public boolean appliesTo(Product product) {
+            return true;
+        }
+    }
+
     /** The removal of the leader while clients of the followers write. */
     enum LeaderChange implements Workload {
         /** {@code kill -9}. */

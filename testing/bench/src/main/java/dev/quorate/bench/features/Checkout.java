@@ -34,6 +34,6 @@ record Checkout(Path root) {
             flags.append(Files.readString(file)).append('\n');
         }
         Path options = Files.writeString(Files.createTempFile(folder, "compiler", ".options"), flags);
-        return new Side("Quorate", Product.QUORATE, classPath("ensemble"), null, options);
+        return new Side("Quorate", Product.QUORATE, classPath("ensemble"), null, options, false);
     }
 }

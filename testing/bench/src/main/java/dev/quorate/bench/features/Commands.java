@@ -102,9 +102,13 @@ final class Commands {
     }
 
     static void await(ChildProcess process, String what, Callable<Boolean> isDone) throws Exception {
+        await(process, what, LIMIT, isDone);
+    }
+
+    static void await(ChildProcess process, String what, Duration limit, Callable<Boolean> isDone) throws Exception {
         long startNanos = System.nanoTime();
         while (!isDone.call()) {
-            if (!process.isAlive() || System.nanoTime() - startNanos > LIMIT.toNanos()) {
+            if (!process.isAlive() || System.nanoTime() - startNanos > limit.toNanos()) {
                 throw new IOException("Gave up waiting for '" + what + "':\n" + process.logTail());
             }
             Thread.sleep(POLL_MS);

@@ -3,38 +3,19 @@ package dev.quorate.bench.features;
 import dev.quorate.bench.features.Feature.Baseline;
 import dev.quorate.bench.features.Feature.Group;
 import dev.quorate.bench.features.Feature.Sizes;
-import dev.quorate.bench.server.Build;
 import dev.quorate.testkit.ChildProcess;
 import dev.quorate.testkit.FreePorts;
 import dev.quorate.testkit.HttpEndpoint;
-import dev.quorate.testkit.Jvm;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 
 /** The rows of the operator and the plugin, on the local API server and with stand-ins for the members. */
 final class FleetRows {
     private static final Sizes ENSEMBLES = new Sizes(10, 300, "Ensembles");
-    private static final String FLEET_MAIN = "dev.quorate.e2e.failpoint.ModelFleet";
 
     /** Each scrape costs the operator CPU time. */
     private static final int SCRAPE_PAUSE_MS = 200;
-
-    private static final String SETTLED = "All Ensembles are settled";
-    private static final List<String> FLEET_MODULES = List.of(
-            "testing/localcluster", "testing/testkit", "operator", "operator/planner", "crds", "ensemble", "admin-api");
-
-    /** The process with the API server and the stand-ins. */
-    private record Fleet(ChildProcess process, Path log, String url, Path kubeconfig) implements AutoCloseable {
-        @Override
-        public void close() {
-            process.close();
-        }
-    }
 
     private interface Done {
         void await(ChildProcess operator, String origin) throws Exception;
@@ -54,39 +35,10 @@ final class FleetRows {
         return List.of(new Group("fleet", true, rows));
     }
 
-    /** Returns an API server whose Ensembles no operator has seen. */
-    private static Fleet start(Lab lab, int size) throws Exception {
-        var classPath = new StringJoiner(File.pathSeparator).add(Build.SOURCES + "/e2e/target/test-classes");
-        FLEET_MODULES.forEach(module -> classPath.add(Build.SOURCES + "/" + module + "/target/classes"));
-        classPath.add(Files.readString(Build.SOURCES.resolve("testing/localcluster/target/quickstart.classpath"))
-                .strip());
-        List<String> java = Jvm.command("-cp", classPath.toString(), FLEET_MAIN);
-        Path log = lab.newPath("fleet");
-        Path kubeconfig = lab.newPath("kubeconfig");
-        var process = new ChildProcess(Commands.command(lab, java, Map.of(), lab.newFolder("api"), size), log);
-        try {
-            String url =
-                    Commands.awaitOutput(process, log, "API server: (\\S+)\n").group(1);
-            Files.writeString(kubeconfig, """
-                    current-context: local
-                    clusters: [{name: local, cluster: {server: "%s"}}]
-                    contexts: [{name: local, context: {cluster: local, user: local, namespace: default}}]
-                    users: [{name: local, user: {}}]
-                    """.formatted(url));
-            return new Fleet(process, log, url, kubeconfig);
-        } catch (Exception e) {
-            process.close();
-            throw e;
-        }
-    }
-
-    /** Times an operator from its start. It has the collector and the compiler of its image, and only its own CPU time counts. */
+    /** Times an operator from its start. Only its own CPU time counts. */
     private static Cost operate(Lab lab, Fleet fleet, Done done) throws Exception {
         String address = "127.0.0.1:" + FreePorts.next();
-        List<String> java =
-                Jvm.command("-Xmx512m", "-cp", lab.checkout().classPath("operator"), "dev.quorate.operator.Main");
-        var variables = Map.of("KUBECONFIG", fleet.kubeconfig().toString(), "QUORATE_HTTP", address);
-        ProcessBuilder command = Commands.command(lab, java, variables);
+        ProcessBuilder command = fleet.operator(lab, lab.checkout(), address, List.of());
         return Stopwatch.once(List.of(), () -> {
             try (var operator = new ChildProcess(command, lab.newPath("operator"))) {
                 done.await(operator, "http://" + address);
@@ -95,11 +47,11 @@ final class FleetRows {
     }
 
     private static Cost settle(Lab lab, Fleet fleet) throws Exception {
-        return operate(lab, fleet, (operator, _) -> Commands.awaitOutput(operator, fleet.log(), SETTLED));
+        return operate(lab, fleet, (operator, _) -> Commands.awaitOutput(operator, fleet.log(), Fleet.SETTLED));
     }
 
     private static Fleet shared(Lab lab, int size) throws Exception {
-        return lab.shared("fleet", Fleet.class, () -> start(lab, size));
+        return lab.shared("fleet", Fleet.class, () -> Fleet.start(lab, size, 1));
     }
 
     private static Cost create(Lab lab, int size) throws Exception {
@@ -109,7 +61,7 @@ final class FleetRows {
 
     private static Fleet settled(Lab lab, int size) throws Exception {
         Fleet fleet = shared(lab, size);
-        if (!Files.readString(fleet.log()).contains(SETTLED)) {
+        if (!fleet.hasSettled()) {
             settle(lab, fleet);
         }
         return fleet;

@@ -39,6 +39,10 @@ final class JavaCommand {
             }
         } else {
             config.add("admin.enableServer=false");
+            if (side.peerTls()) {
+                config.add("sslQuorum=true");
+                config.addAll(keyConfig("ssl.quorum.", Pod.CERTIFICATE, folder));
+            }
             // With the default of 50, the kernel drops connection attempts when thousands arrive at once.
             config.add("clientPortListenBacklog=4096");
             flags.add("-Dzookeeper.forceSync=yes");
@@ -122,21 +126,25 @@ final class JavaCommand {
 
     /** Both products get the same lines. The client port also accepts plain text, for the set-up and for probes. */
     private static List<String> tlsConfig(Credential certificate, Path folder) throws IOException {
-        Path keys = Files.writeString(folder.resolve("keys.pem"), certificate.keyPem() + certificate.certificatePem());
-        Path trust =
-                Files.writeString(folder.resolve("ca.pem"), certificate.issuer().pem());
         var config = new ArrayList<>(List.of(
                 "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
                 "client.portUnification=true",
                 // Without a secureClientPort, ZooKeeper lacks this provider and closes every TLS connection.
                 "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
                 "sslQuorum=true"));
-        for (String prefix : List.of("ssl.", "ssl.quorum.")) {
-            config.add(prefix + "keyStore.location=" + keys);
-            config.add(prefix + "trustStore.location=" + trust);
-            config.add(prefix + "enabledProtocols=TLSv1.3");
-            config.add(prefix + "ciphersuites=TLS_AES_128_GCM_SHA256");
-        }
+        config.addAll(keyConfig("ssl.", certificate, folder));
+        config.addAll(keyConfig("ssl.quorum.", certificate, folder));
         return config;
+    }
+
+    private static List<String> keyConfig(String prefix, Credential certificate, Path folder) throws IOException {
+        Path keys = Files.writeString(folder.resolve("keys.pem"), certificate.keyPem() + certificate.certificatePem());
+        Path trust =
+                Files.writeString(folder.resolve("ca.pem"), certificate.issuer().pem());
+        return List.of(
+                prefix + "keyStore.location=" + keys,
+                prefix + "trustStore.location=" + trust,
+                prefix + "enabledProtocols=TLSv1.3",
+                prefix + "ciphersuites=TLS_AES_128_GCM_SHA256");
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.admin.Routes;
 import dev.quorate.testkit.RawClient;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * What Kubernetes, Prometheus and the operator ask of a member in a Pod, at their default rates. ZooKeeper gets the
- * probes and the scrapes of its common charts. A call that fails is logged, because a Pod under load may miss a probe.
+ * probes and the scrapes of its common charts, and etcd those of Quorate. A call that fails is logged, because a Pod under load may miss a probe.
  */
 final class Monitoring implements AutoCloseable {
     private static final int READINESS_SECONDS = 2;
@@ -44,18 +45,20 @@ final class Monitoring implements AutoCloseable {
             every(SCRAPE_SECONDS, () -> RawClient.ask(member.clientSocket(), "mntr", TIMEOUT_MS));
             return;
         }
-        every(READINESS_SECONDS, () -> probe(member, Routes.READINESS));
-        every(LIVENESS_SECONDS, () -> probe(member, Routes.LIVENESS));
+        InetSocketAddress port = product == Product.ETCD ? member.clientSocket() : member.adminSocket();
+        every(READINESS_SECONDS, () -> probe(port, Routes.READINESS));
+        every(LIVENESS_SECONDS, () -> probe(port, Routes.LIVENESS));
+        if (product == Product.ETCD) {
+            every(SCRAPE_SECONDS, () -> probe(port, Routes.METRICS));
+            return;
+        }
         every(POLL_SECONDS, () -> get((https ? "https://" : "http://") + member.adminAddress() + Routes.STATUS));
         every(SCRAPE_SECONDS, () -> get("http://" + member.adminAddress() + Routes.METRICS));
     }
 
     /** The kubelet opens a connection for each probe. */
-    private static void probe(MemberProcess member, String route) throws IOException {
-        RawClient.ask(
-                member.adminSocket(),
-                "GET " + route + " HTTP/1.1\r\nHost: pod\r\nConnection: close\r\n\r\n",
-                TIMEOUT_MS);
+    private static void probe(InetSocketAddress port, String route) throws IOException {
+        RawClient.ask(port, "GET " + route + " HTTP/1.1\r\nHost: pod\r\nConnection: close\r\n\r\n", TIMEOUT_MS);
     }
 
     private void get(String url) throws IOException, InterruptedException {

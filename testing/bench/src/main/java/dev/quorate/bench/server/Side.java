@@ -10,15 +10,17 @@ import org.jspecify.annotations.Nullable;
  * @param code the class path of a Java server, or the executable of another product; null if there is only an image
  * @param image what Quorate runs in a {@link Pod}, or null
  * @param compilerOptions a JVM argument file that replaces those in {@code bin/lib} outside Pods, or null
+ * @param peerTls whether ZooKeeper's servers use TLS between each other in Pods, as Quorate's members do
  */
 public record Side(
         String title,
         Product product,
         @Nullable String code,
         @Nullable Image image,
-        @Nullable Path compilerOptions) {
+        @Nullable Path compilerOptions,
+        boolean peerTls) {
     public Side(String title, Product product, @Nullable String code, @Nullable Image image) {
-        this(title, product, code, image, null);
+        this(title, product, code, image, null, false);
     }
 
     public Side(String title, Product product, String code) {
@@ -27,6 +29,6 @@ public record Side(
 
     /** Whether the side can run with or without the limits of a Pod. */
     public boolean runs(boolean inPod) {
-        return inPod ? image != null || product == Product.ZOOKEEPER : code != null;
+        return inPod ? image != null || product != Product.QUORATE : code != null;
     }
 }

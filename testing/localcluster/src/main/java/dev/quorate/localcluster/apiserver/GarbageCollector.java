@@ -9,7 +9,6 @@ import dev.quorate.localcluster.apiserver.Store.Change;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes, on its own thread, every object whose owners no longer exist. The others lose only the reference. */
@@ -45,8 +44,13 @@ final class GarbageCollector implements AutoCloseable {
         }
     }
 
-    private static boolean mayOrphan(Change change) {
-        return change.after() == null || !owners(change.after()).equals(owners(change.before()));
+    /** A collection reads all objects, which a large fleet cannot afford at each creation. */
+    private boolean mayOrphan(Change change) {
+        return change.after() == null || !owners(change.after()).valueStream().allMatch(this::exists);
+    }
+
+    private boolean exists(JsonNode owner) {
+        return store.hasUid(owner.path("uid").asText());
     }
 
     private static JsonNode owners(@Nullable JsonNode object) {
@@ -57,14 +61,9 @@ final class GarbageCollector implements AutoCloseable {
 
     private void collect() {
         synchronized (store) {
-            var living = store.all().stream()
-                    .map(object -> object.path("metadata").path("uid").asText())
-                    .collect(Collectors.toSet());
             for (var object : store.all()) {
                 var owners = owners(object);
-                var remaining = owners.valueStream()
-                        .filter(owner -> living.contains(owner.path("uid").asText()))
-                        .toList();
+                var remaining = owners.valueStream().filter(this::exists).toList();
                 if (remaining.size() < owners.size()) {
                     target(object).ifPresent(target -> {
                         if (remaining.isEmpty()) {

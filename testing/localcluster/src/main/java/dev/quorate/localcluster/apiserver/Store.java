@@ -5,8 +5,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,6 +45,7 @@ final class Store {
             @Nullable ObjectNode after) {}
 
     private final TreeMap<Key, ObjectNode> objects = new TreeMap<>();
+    private final Set<String> uids = new HashSet<>();
     private final ArrayDeque<Change> history = new ArrayDeque<>();
     private final List<BlockingQueue<Change>> watches = new CopyOnWriteArrayList<>();
     private final List<Consumer<Change>> followers = new CopyOnWriteArrayList<>();
@@ -70,6 +73,14 @@ final class Store {
         return found;
     }
 
+    synchronized boolean hasUid(String uid) {
+        return uids.contains(uid);
+    }
+
+    private static String uid(ObjectNode object) {
+        return object.path("metadata").path("uid").asText();
+    }
+
     /** Every object there is. */
     synchronized List<ObjectNode> all() {
         return List.copyOf(objects.values());
@@ -78,6 +89,7 @@ final class Store {
     /** Stores an object under a new resource version, which is set in it. */
     synchronized ObjectNode put(Key key, ObjectNode object) {
         object.withObjectProperty("metadata").put("resourceVersion", Long.toString(++version));
+        uids.add(uid(object));
         publish(new Change(version, key, objects.put(key, object), object));
         return object;
     }
@@ -85,6 +97,7 @@ final class Store {
     /** Restores a saved object with its resource version. */
     synchronized void restore(Key key, ObjectNode object) {
         objects.put(key, object);
+        uids.add(uid(object));
         version = Math.max(
                 version, object.path("metadata").path("resourceVersion").asLong());
     }
@@ -93,6 +106,7 @@ final class Store {
     synchronized void remove(Key key) {
         var old = objects.remove(key);
         if (old != null) {
+            uids.remove(uid(old));
             publish(new Change(++version, key, old, null));
         }
     }
