@@ -64,6 +64,11 @@ public final class AdminJson {
                 .build();
     }
 
+    /** Does the slow part of the first {@link #readStatus}, so that a caller can overlap it with other work. */
+    public static void prepareForStatus() {
+        MAPPER.readerFor(MemberStatus.class);
+    }
+
     /** Returns the JSON of a request or response, on one line. */
     public static String write(Record body) {
         try {

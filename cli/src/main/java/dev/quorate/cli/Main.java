@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import dev.quorate.admin.AdminJson;
 import dev.quorate.cli.connect.ZooKeeperErrors;
 import dev.quorate.cli.kube.KubernetesErrors;
 import dev.quorate.cli.migrate.files.Transactions;
@@ -25,6 +26,10 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        if (args.length > 0 && args[0].equals("status") && !Boolean.getBoolean("quorate.cli.plugin")) {
+            // Loading Jackson takes as long as all else before the first response.
+            Thread.ofPlatform().daemon().start(AdminJson::prepareForStatus);
+        }
         System.exit(run(setUpProcess(args), Boolean.getBoolean("quorate.cli.plugin"), args));
     }
 

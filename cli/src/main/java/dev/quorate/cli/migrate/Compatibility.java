@@ -21,7 +21,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.DataNode;
 
 /** Finds what would not work in Quorate, and which settings ZooKeeper's data and configuration need. */
-public final class Compatibility {
+final class Compatibility {
     private static final int SHORT_TIMEOUT_MS = 10_000;
 
     /** The part of a request that is neither path nor data, with an ACL of usual size. */
@@ -30,6 +30,7 @@ public final class Compatibility {
     private static final String NEEDS_ADMIN_PORT = "status, migrate and backup must reach each member's admin port";
     private static final String PORT_IN_USE = "beside a running ZooKeeper, start with another port";
 
+    private final ZooKeeperState state;
     private final List<MemberStatus> members;
     private final Map<Finding, Affected> affected = new LinkedHashMap<>();
     private int largestZnodeBytes;
@@ -40,29 +41,25 @@ public final class Compatibility {
 
     private record Affected(long znodes, String example) {}
 
-    private Compatibility(List<MemberStatus> members) {
+    Compatibility(ZooKeeperState state, List<MemberStatus> members) {
+        this.state = state;
         this.members = members;
     }
 
-    /**
-     * @param members the destination, if it runs. A setting that all of them have is not reported
-     */
-    public static List<Finding> ofData(ZooKeeperState state, List<MemberStatus> members) {
-        var check = new Compatibility(members);
-        state.forEach((path, node) -> check.visit(state, path, node));
+    /** Returns the findings about the sessions, and about the znodes that were visited. */
+    List<Finding> findings() {
         var findings = new ArrayList<Finding>();
-        check.affected.forEach((finding, where) -> findings.add(new Finding(
+        affected.forEach((finding, where) -> findings.add(new Finding(
                 finding.kind(),
                 finding.text() + " (" + Units.count(where.znodes(), "znode") + ", such as " + where.example() + ")")));
-        if (check.largestZnodeBytes > ConfigReview.DEFAULT_MAX_BUFFER_BYTES
-                && !check.allSupport(
-                        support -> support.maxRequestBytes() >= check.largestZnodeBytes + REQUEST_OVERHEAD_BYTES)) {
+        if (largestZnodeBytes > ConfigReview.DEFAULT_MAX_BUFFER_BYTES
+                && !allSupport(support -> support.maxRequestBytes() >= largestZnodeBytes + REQUEST_OVERHEAD_BYTES)) {
             findings.add(new Finding(
                     Kind.SETTING,
-                    "jute.maxbuffer=" + (check.largestZnodeBytes + REQUEST_OVERHEAD_BYTES)
+                    "jute.maxbuffer=" + (largestZnodeBytes + REQUEST_OVERHEAD_BYTES)
                             + " or more, to write the largest znode"));
         }
-        ofLongestList(check.longestList).ifPresent(findings::add);
+        ofLongestList(longestList).ifPresent(findings::add);
         long hurried = state.sessions().values().stream()
                 .filter(timeoutMs -> timeoutMs < SHORT_TIMEOUT_MS)
                 .count();
@@ -102,7 +99,7 @@ public final class Compatibility {
                 Optional.ofNullable(member.migration().support()).filter(test).isPresent());
     }
 
-    private void visit(ZooKeeperState state, String path, DataNode node) {
+    void visit(String path, DataNode node) {
         byte[] data = node.getData();
         largestZnodeBytes = Math.max(largestZnodeBytes, path.length() + (data == null ? 0 : data.length));
         long listBytes = 0;

@@ -134,7 +134,9 @@ public final class ImportCommand extends CliCommand {
         try {
             if (check) {
                 report(convert(
-                        servers, config, history -> TreeConversion.summarize(history.state(), history.lastZxid())));
+                        servers,
+                        config,
+                        history -> TreeConversion.summarize(history.state(), history.lastZxid(), List.of())));
             } else {
                 importMember(servers, config);
             }
@@ -163,14 +165,14 @@ public final class ImportCommand extends CliCommand {
     private Converted convert(
             List<ServerFiles> servers,
             @Nullable ConfigReview config,
-            SourceOptions.Extractor<ZooKeeperTreeWriter.Summary> conversion)
+            SourceOptions.Extractor<TreeConversion.Result> conversion)
             throws IOException {
         SourceOptions.Newest<Reviewed> newest = sources.readNewest(servers, terminal(), history -> {
-            ZooKeeperTreeWriter.Summary tree = conversion.extract(history);
+            TreeConversion.Result result = conversion.extract(history);
             return new Reviewed(
                     history.files().dataDir(),
-                    tree,
-                    Compatibility.ofData(history.state(), List.of()),
+                    result.tree(),
+                    result.findings(),
                     SourceMajority.ofTree(history.state()));
         });
         Reviewed data = newest.extract();

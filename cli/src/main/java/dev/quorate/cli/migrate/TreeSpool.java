@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 
 /**
  * A temporary file that holds the converted tree, so that it and ZooKeeper's are never in the heap together. On Linux
@@ -29,10 +30,10 @@ final class TreeSpool implements Closeable {
     }
 
     /** Replaces the content with the tree of this history. */
-    ZooKeeperTreeWriter.Summary write(History history) throws IOException {
+    TreeConversion.Result write(History history) throws IOException {
         try {
             return TreeConversion.convert(
-                    history.state(), history.lastZxid(), Channels.newOutputStream(file.truncate(0)));
+                    history.state(), history.lastZxid(), List.of(), Channels.newOutputStream(file.truncate(0)));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -27,11 +27,11 @@ final class SingleFileImport {
         try {
             History history = History.read(ServerFiles.list(directory, directory), new History.Waivers(true, true));
             var converted = new ByteArrayOutputStream();
-            var summary = TreeConversion.convert(history.state(), history.lastZxid(), converted);
-            assertThat(Compatibility.ofData(history.state(), List.of())).doesNotContainNull();
+            var result = TreeConversion.convert(history.state(), history.lastZxid(), List.of(), converted);
+            assertThat(result.findings()).doesNotContainNull();
             assertThatNoException()
-                    .isThrownBy(
-                            () -> ZooKeeperTreeWriter.read(new ByteArrayInputStream(converted.toByteArray()), summary));
+                    .isThrownBy(() ->
+                            ZooKeeperTreeWriter.read(new ByteArrayInputStream(converted.toByteArray()), result.tree()));
             return null;
         } catch (CliException refused) {
             assertThat(refused.exitCode()).isEqualTo(ExitCode.DAMAGED);

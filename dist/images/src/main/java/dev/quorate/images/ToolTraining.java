@@ -29,6 +29,7 @@ record ToolTraining(Program server, Program tool) {
             "0 quorate report WORK/report.zip",
             "0 quorate backup WORK/backup.qbk",
             "0 quorate inspect WORK/backup.qbk",
+            "0 quorate inspect --log",
             "0 quorate --help");
 
     private static final List<String> PLUGIN_COMMANDS =

@@ -48,6 +48,7 @@ public final class ZooKeeperState {
     private final Map<List<ACL>, List<Acl>> convertedAcls = new HashMap<>();
     private boolean repaired;
     private long highestLoadedZxid;
+    private long lastTimeMs;
 
     /** Reads the sessions and znodes of a fuzzy snapshot, from a file or from a leader. */
     public static ZooKeeperState read(InputArchive archive) throws IOException {
@@ -93,7 +94,7 @@ public final class ZooKeeperState {
     }
 
     /** Visits all znodes, parents first, without the cost of sorting siblings. */
-    public void forEachUnsorted(BiConsumer<String, DataNode> visitor) {
+    private void forEachUnsorted(BiConsumer<String, DataNode> visitor) {
         walk("/", false, visitor);
     }
 
@@ -171,6 +172,11 @@ public final class ZooKeeperState {
         }
     }
 
+    /** Returns the latest modification time among the znodes that {@link #finishReplay} has left. */
+    public long lastTimeMs() {
+        return lastTimeMs;
+    }
+
     /** Returns whether {@link #finishReplay} has changed the tree, so that ZooKeeper's digests no longer apply. */
     public boolean wasRepaired() {
         return repaired;
@@ -217,6 +223,8 @@ public final class ZooKeeperState {
             }
             if (session != 0 && !sessions.containsKey(session)) {
                 orphans.add(path);
+            } else if (!path.equals(CONFIG)) {
+                lastTimeMs = Math.max(lastTimeMs, node.stat.getMtime());
             }
         });
         for (String path : orphans) {

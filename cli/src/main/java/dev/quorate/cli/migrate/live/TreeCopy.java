@@ -2,7 +2,6 @@ package dev.quorate.cli.migrate.live;
 
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MigrationStatus;
-import dev.quorate.cli.migrate.Compatibility;
 import dev.quorate.cli.migrate.Finding;
 import dev.quorate.cli.migrate.TreeConversion;
 import dev.quorate.cli.migrate.TreeFit;
@@ -19,7 +18,9 @@ import dev.quorate.ensemble.tree.model.ZnodeState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.zookeeper.server.TxnLogEntry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends ZooKeeper's tree, and then the changes of its transactions, to Quorate in batches. One thread at a time may
@@ -33,22 +34,21 @@ final class TreeCopy {
     private static final long ACL_ENTRY_BYTES = 12;
 
     private final ZooKeeperState state;
-    private final ZooKeeperTreeWriter.Summary converted;
     private final TreeMirror mirror;
     private final Destination destination;
     private final Terminal terminal;
     private final MigrationOptions options;
     private final List<ImportChange> batch = new ArrayList<>();
     private long batchBytes;
+    private ZooKeeperTreeWriter.@Nullable Summary converted;
     /** The last transaction whose changes are all sent or in the batch. */
     private long mirroredZxid;
 
     private volatile long copiedZxid;
 
-    /** @param state must have finished its replay, and be exact at the zxid */
+    /** @param state must have just finished its replay, and be exact at the zxid */
     TreeCopy(ZooKeeperState state, long zxid, Destination destination, Terminal terminal, MigrationOptions options) {
         this.state = state;
-        this.converted = TreeConversion.summarize(state, zxid);
         this.mirror = new TreeMirror(state);
         this.mirroredZxid = zxid;
         this.destination = destination;
@@ -56,11 +56,13 @@ final class TreeCopy {
         this.options = options;
     }
 
-    /** Refuses a tree that would not work in Quorate. It changes neither side. */
+    /** Refuses a tree that would not work in Quorate. It changes neither side, and precedes all other steps. */
     void review() {
-        long treeBytes = converted.sizeBytes();
         List<MemberStatus> members = destination.statuses();
-        var findings = new ArrayList<>(Compatibility.ofData(state, members));
+        TreeConversion.Result result = TreeConversion.summarize(state, mirroredZxid, members);
+        converted = result.tree();
+        long treeBytes = converted.sizeBytes();
+        var findings = new ArrayList<>(result.findings());
         TreeFit.ofMembers(treeBytes, members)
                 .ifPresentOrElse(
                         findings::add, () -> terminal.note(TreeFit.describe(treeBytes, TreeFit.limitBytes(members))));
@@ -77,6 +79,7 @@ final class TreeCopy {
 
     /** Closes Quorate to clients, sends the whole tree, and compares the result with a separate conversion. */
     void sendTree() throws InterruptedException {
+        ZooKeeperTreeWriter.Summary expected = Objects.requireNonNull(converted);
         if (!destination.hasBegun() && !destination.begin()) {
             throw new Destination.SupersededException();
         }
@@ -88,14 +91,14 @@ final class TreeCopy {
             });
         }
         long actual = flush().contentDigest();
-        if (actual != converted.contentDigest()) {
+        if (actual != expected.contentDigest()) {
             throw new CliException(
                     ExitCode.DAMAGED,
                     "The copy has the digest " + Units.hex(actual) + ", but ZooKeeper's tree has "
-                            + Units.hex(converted.contentDigest()));
+                            + Units.hex(expected.contentDigest()));
         }
-        terminal.note("Copied and verified " + Units.count(converted.znodeCount(), "znode") + " and "
-                + Units.count(converted.sessionCount(), "session"));
+        terminal.note("Copied and verified " + Units.count(expected.znodeCount(), "znode") + " and "
+                + Units.count(expected.sessionCount(), "session"));
     }
 
     /** Adds the next transaction. It may stay in the batch until a flush. */
