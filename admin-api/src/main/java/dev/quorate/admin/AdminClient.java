@@ -12,7 +12,6 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -46,7 +45,13 @@ public final class AdminClient implements AutoCloseable {
 
     private final Duration statusTimeout;
     private final Duration commandTimeout;
-    private final HttpClient http;
+    private final @Nullable SSLContext tls;
+    private final @Nullable PollingConnections polls;
+
+    /** Created for the first request that needs it, because it has a thread. */
+    private @Nullable HttpClient http;
+
+    private boolean closed;
 
     /** Creates a client that waits 2 seconds for a status and 10 seconds for a command. */
     public AdminClient() {
@@ -55,37 +60,51 @@ public final class AdminClient implements AutoCloseable {
 
     /** @param statusTimeout also limits the time to connect */
     public AdminClient(Duration statusTimeout, Duration commandTimeout) {
-        this(statusTimeout, commandTimeout, null, Thread::startVirtualThread);
+        this(statusTimeout, commandTimeout, null, null);
     }
 
     /** @param tls verifies the members at {@code https} URIs; see {@link dev.quorate.admin.tls.AdminTls} */
     public AdminClient(Duration statusTimeout, Duration commandTimeout, SSLContext tls) {
-        this(statusTimeout, commandTimeout, tls, Thread::startVirtualThread);
+        this(statusTimeout, commandTimeout, tls, null);
     }
 
-    private AdminClient(Duration statusTimeout, Duration commandTimeout, @Nullable SSLContext tls, Executor executor) {
+    private AdminClient(
+            Duration statusTimeout,
+            Duration commandTimeout,
+            @Nullable SSLContext tls,
+            @Nullable PollingConnections polls) {
         this.statusTimeout = statusTimeout;
         this.commandTimeout = commandTimeout;
-        var builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(statusTimeout)
-                .executor(executor);
-        if (tls == null) {
-            // Without parameters, the client would ask the context for its defaults. Empty ones keep those.
-            builder.sslContext(LazyDefaultTls.context()).sslParameters(new SSLParameters());
-        } else {
-            builder.sslContext(tls);
-        }
-        this.http = builder.build();
+        this.tls = tls;
+        this.polls = polls;
     }
 
     /**
-     * Creates a client that needs less CPU time for each request, because it sends on the caller's thread and receives on
-     * its selector's. A host name would block the caller while it is resolved.
+     * Creates a client that needs little CPU time and memory as long as it only asks for the status. A command-line tool
+     * should not use it, because a JVM whose virtual threads have used sockets takes 300 ms to exit.
      */
-    public static AdminClient forIpAddresses(
-            Duration statusTimeout, Duration commandTimeout, @Nullable SSLContext tls) {
-        return new AdminClient(statusTimeout, commandTimeout, tls, Runnable::run);
+    public static AdminClient forPolling(Duration statusTimeout, Duration commandTimeout, @Nullable SSLContext tls) {
+        return new AdminClient(statusTimeout, commandTimeout, tls, new PollingConnections(tls));
+    }
+
+    private synchronized HttpClient http() {
+        if (http == null) {
+            var builder = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(statusTimeout)
+                    .executor(Thread::startVirtualThread);
+            if (tls == null) {
+                // Without parameters, the client would ask the context for its defaults. Empty ones keep those.
+                builder.sslContext(LazyDefaultTls.context()).sslParameters(new SSLParameters());
+            } else {
+                builder.sslContext(tls);
+            }
+            http = builder.build();
+        }
+        if (closed) {
+            http.shutdownNow();
+        }
+        return http;
     }
 
     /** Returns the base URI of an admin port. The host is a name, an IPv4 address or an IPv6 address. */
@@ -218,8 +237,14 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private CompletableFuture<String> get(URI member, String route) {
-        return send(HttpRequest.newBuilder(member.resolve(route)).build(), statusTimeout, MAX_BODY_BYTES)
-                .thenApply(HttpResponse::body);
+        URI uri = member.resolve(route);
+        return polls == null
+                ? send(HttpRequest.newBuilder(uri).build(), statusTimeout, MAX_BODY_BYTES)
+                        .thenApply(HttpResponse::body)
+                : within(statusTimeout, polls.get(uri, MAX_BODY_BYTES)).thenApply(reply -> {
+                    requireSuccess(reply.status(), reply.body());
+                    return reply.body();
+                });
     }
 
     private <T extends Record> CompletableFuture<T> post(
@@ -241,17 +266,24 @@ public final class AdminClient implements AutoCloseable {
 
     private CompletableFuture<HttpResponse<String>> send(HttpRequest request, Duration timeout, int maxBytes) {
         return exchange(request, timeout, head -> new BoundedBody(maxBytes)).thenApply(response -> {
-            if (response.statusCode() / 100 != 2) {
-                throw new RequestRefusedException(response.statusCode(), readError(response.body()));
-            }
+            requireSuccess(response.statusCode(), response.body());
             return response;
         });
     }
 
-    /** Cancels the exchange at its deadline. The JDK's own request timeout ends when the headers have arrived. */
+    private static void requireSuccess(int status, String body) {
+        if (status / 100 != 2) {
+            throw new RequestRefusedException(status, readError(body));
+        }
+    }
+
     private <T> CompletableFuture<HttpResponse<T>> exchange(
             HttpRequest request, Duration timeout, BodyHandler<T> handler) {
-        CompletableFuture<HttpResponse<T>> exchange = http.sendAsync(request, handler);
+        return within(timeout, http().sendAsync(request, handler));
+    }
+
+    /** Cancels the exchange at its deadline. The JDK's own request timeout ends when the headers have arrived. */
+    private static <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> exchange) {
         return exchange.copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> {
@@ -287,7 +319,13 @@ public final class AdminClient implements AutoCloseable {
 
     /** Aborts all requests in flight. */
     @Override
-    public void close() {
-        http.shutdownNow();
+    public synchronized void close() {
+        closed = true;
+        if (http != null) {
+            http.shutdownNow();
+        }
+        if (polls != null) {
+            polls.close();
+        }
     }
 }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Named.named;
 
 import dev.quorate.testkit.BadServer;
 import dev.quorate.testkit.TcpServer;
+import java.io.IOException;
 import java.io.InputStream;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
@@ -19,22 +21,59 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a response which is huge, slow or endless fails its request, and frees the connection. */
 @Timeout(120)
+@ParameterizedClass(name = "for polling: {0}")
+@ValueSource(booleans = {false, true})
 class BadRepliesTest {
     private static final Duration SHORT = Duration.ofSeconds(2);
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final HistoryRequest HISTORY = new HistoryRequest(null, null, null);
 
     @AutoClose
-    private final AdminClient hasty = AdminClient.forIpAddresses(SHORT, SHORT, null);
+    private final AdminClient hasty;
 
     @AutoClose
-    private final AdminClient patient = new AdminClient(LONG, LONG);
+    private final AdminClient patient;
+
+    BadRepliesTest(boolean forPolling) {
+        hasty = forPolling ? AdminClient.forPolling(SHORT, SHORT, null) : new AdminClient(SHORT, SHORT);
+        patient = forPolling ? AdminClient.forPolling(LONG, LONG, null) : new AdminClient(LONG, LONG);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SSH-2.0-OpenSSH_9.2\r\n\r\n", "HTTP/1.1 fine\r\n\r\n"})
+    void otherProtocolIsNamedAsSuch(String response) throws Exception {
+        try (var server = BadServer.flooding(response, 0)) {
+            assertThat(failure(patient.status(uri(server)))).isInstanceOf(ProtocolException.class);
+        }
+    }
+
+    @Test
+    void redirectIsNotFollowed() throws Exception {
+        try (var target = BadServer.flooding(head(200) + AdminJsonTest.RELEASED_STATUS, 0);
+                var server = BadServer.flooding(
+                        "HTTP/1.1 302 Found\r\nLocation: " + uri(target) + "\r\nContent-Length: 0\r\n\r\n", 0)) {
+            assertThat(patient.status(uri(target)).get().isServing()).isTrue();
+            assertThat(failure(patient.status(uri(server)))).hasMessageStartingWith("HTTP 302");
+        }
+    }
+
+    @Test
+    void closingAbortsARequestAndRefusesLaterOnes() throws Exception {
+        try (var server = BadServer.stalling(head(200))) {
+            var pending = patient.status(uri(server));
+            patient.close();
+            assertThat(failure(pending)).isInstanceOf(IOException.class);
+            assertThat(failure(patient.status(uri(server)))).isInstanceOf(IOException.class);
+            assertThat(failure(patient.handOver(uri(server), "t"))).isInstanceOf(IOException.class);
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {200, 500})

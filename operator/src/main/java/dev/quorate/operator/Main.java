@@ -19,6 +19,9 @@ public final class Main {
 
     /** Takes no arguments. See {@link Settings#fromEnvironment} and {@link LogSettings#fromEnvironment}. */
     public static void main(String[] args) throws InterruptedException {
+        // Polls run on virtual threads, which are not preempted. With one carrier for each core, TLS handshakes would
+        // hold up other polls until those time out, and need a handshake themselves.
+        System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "64");
         configureLogging();
         log().info("Starting the operator: version={}", BuildInfo.load().text());
         try {

@@ -185,6 +185,9 @@ public final class Certificates {
     }
 
     private static @Nullable InetAddress parseAddress(String host) {
+        if (host.isEmpty() || (!Character.isDigit(host.charAt(0)) && !host.contains(":"))) {
+            return null; // The operator checks names in every plan, and an exception is slow.
+        }
         try {
             return InetAddress.ofLiteral(host);
         } catch (IllegalArgumentException notAnAddress) {

@@ -43,16 +43,8 @@ public final class Pem {
 
     private record Block(String label, String body) {
         byte[] decode() throws GeneralSecurityException {
-            // The operator reads certificates in every reconciliation, and a regular expression is slow at this.
-            var base64 = new StringBuilder(body.length());
-            for (int i = 0; i < body.length(); i++) {
-                char c = body.charAt(i);
-                if (c != ' ' && (c < '\t' || c > '\r')) {
-                    base64.append(c);
-                }
-            }
             try {
-                return Base64.getDecoder().decode(base64.toString());
+                return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
             } catch (IllegalArgumentException notBase64) {
                 throw new GeneralSecurityException("the " + label + " block is not valid base64", notBase64);
             }

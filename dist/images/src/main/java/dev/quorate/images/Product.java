@@ -107,9 +107,17 @@ record Product(
             List.of(8081),
             List.of("java.net.http"),
             // The operator is mostly idle, and the C2 compiler would use more memory than its work does.
-            // 300 Ensembles with TLS need about 150 MiB, and the default ratio leaves the old generation 136 of 512
-            // MiB.
-            List.of("-XX:MaxRAMPercentage=40", "-XX:NewRatio=5", SERIAL_BY_DEFAULT, "-XX:TieredStopAtLevel=1"),
+            // Its caches fill most of the heap, and hold many equal strings.
+            List.of(
+                    "-XX:MaxRAMPercentage=40",
+                    "-XX:NewRatio=5",
+                    "-XX:+UseStringDeduplication",
+                    SERIAL_BY_DEFAULT,
+                    "-XX:TieredStopAtLevel=1",
+                    // Several times the defaults, so that a small fleet holds no compiled code for what seldom runs.
+                    "-XX:Tier3InvocationThreshold=1000",
+                    "-XX:Tier3MinInvocationThreshold=500",
+                    "-XX:Tier3CompileThreshold=5000"),
             List.of(),
             false);
 

@@ -41,7 +41,7 @@ final class ServerTraining {
         try (var trainee = new TrainingMember(work, 1, ports, certificate);
                 var second = new TrainingMember(work, 2, ports, certificate);
                 var third = new TrainingMember(work, 3, ports, certificate);
-                var operator = AdminClient.forIpAddresses(
+                var operator = AdminClient.forPolling(
                         TrainingProcess.STEP_LIMIT, TrainingProcess.STEP_LIMIT, certificate.context())) {
             var all = List.of(trainee, second, third);
             trainee.start(quick.with("-Dzookeeper.snapCount=1000")); // leaves a snapshot and a log to load

@@ -38,6 +38,8 @@ public final class MeasuredOperator implements AutoCloseable {
                         "-XX:MaxRAM=" + MEMORY_LIMIT_BYTES,
                         "-XX:MaxRAMPercentage=40",
                         "-XX:NewRatio=5",
+                        "-XX:+UseStringDeduplication",
+                        "-Djdk.virtualThreadScheduler.parallelism=64",
                         "-XX:+ExitOnOutOfMemoryError"));
         process = new ChildProcess(new ProcessBuilder(command), log);
     }

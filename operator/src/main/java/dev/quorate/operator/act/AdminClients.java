@@ -37,7 +37,7 @@ public final class AdminClients implements AutoCloseable {
 
     private record Https(List<X509Certificate> authorities, AdminClient client) {}
 
-    private final AdminClient plain = AdminClient.forIpAddresses(STATUS_TIMEOUT, COMMAND_TIMEOUT, null);
+    private final AdminClient plain = AdminClient.forPolling(STATUS_TIMEOUT, COMMAND_TIMEOUT, null);
     private final Map<String, Https> byPodUid = new ConcurrentHashMap<>();
 
     /** Returns how to reach a Pod of the last {@link Registration#update}. */
@@ -78,7 +78,10 @@ public final class AdminClients implements AutoCloseable {
             Https before = current;
             // Members keep their certificate if the Secret is deleted or damaged, so the CAs are kept too.
             List<X509Certificate> authorities = ObservedTls.mounted(observed)
-                    .flatMap(AdminClients::authorities)
+                    .flatMap(secret -> observed.certificates()
+                            .usable(secret)
+                            .map(CertificateBundle::authorities)
+                            .or(() -> authorities(secret)))
                     .orElse(before == null ? List.of() : before.authorities());
             Https https =
                     before != null && before.authorities().equals(authorities) ? before : https(names, authorities);
@@ -104,6 +107,7 @@ public final class AdminClients implements AutoCloseable {
         }
     }
 
+    /** The CAs can be intact beside a damaged certificate. */
     private static Optional<List<X509Certificate>> authorities(Secret secret) {
         try {
             return Optional.of(CertificateBundle.certificates(secret, TlsObjects.CA));
@@ -115,7 +119,7 @@ public final class AdminClients implements AutoCloseable {
     private static Https https(ResourceNames names, List<X509Certificate> authorities) {
         try {
             var context = AdminTls.context(authorities, names.anyHost(), null);
-            return new Https(authorities, AdminClient.forIpAddresses(STATUS_TIMEOUT, COMMAND_TIMEOUT, context));
+            return new Https(authorities, AdminClient.forPolling(STATUS_TIMEOUT, COMMAND_TIMEOUT, context));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Cannot create a TLS context", e);
         }

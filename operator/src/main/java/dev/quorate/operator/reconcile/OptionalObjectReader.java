@@ -14,6 +14,7 @@ import dev.quorate.operator.plan.objects.OptionalObjects;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
+import dev.quorate.operator.plan.state.ParsedCertificates;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.storage.RestoreStaging;
 import io.fabric8.certmanager.api.model.v1.Certificate;
@@ -65,6 +66,8 @@ final class OptionalObjectReader {
 
     private long keptSinceMs;
 
+    private ParsedCertificates certificates = ParsedCertificates.NONE;
+
     /** It cannot change while the Ensemble exists. */
     private @Nullable Namespace namespace;
 
@@ -93,9 +96,12 @@ final class OptionalObjectReader {
             all = withSecret(all, ObservedTls.sourceName(all), isDefault);
         }
         // The cached binding Secret may be minutes old.
-        return ObservedTls.publishesCa(observed) || ObservedTls.isCaPublished(observed)
-                ? withSecret(all, names.binding(), false)
-                : all;
+        if (ObservedTls.publishesCa(observed) || ObservedTls.isCaPublished(observed)) {
+            all = withSecret(all, names.binding(), false);
+        }
+        all = all.withCertificatesParsed(certificates);
+        certificates = all.certificates();
+        return all;
     }
 
     private void expire(ObservedState observed, Ensemble ensemble) {

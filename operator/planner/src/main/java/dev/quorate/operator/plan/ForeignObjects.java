@@ -7,6 +7,7 @@ import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,9 @@ final class ForeignObjects {
     }
 
     private static Stream<HasMetadata> sharedObjects(ObservedState observed) {
+        if (observed.objects().stream().allMatch(live -> live instanceof Namespace || !observed.isForeign(live))) {
+            return Stream.empty(); // without building the desired objects, which each plan would do six times
+        }
         Stream<HasMetadata> generated = DesiredStates.of(observed).stream()
                 .flatMap(desired ->
                         Stream.of(desired.prerequisites(), desired.supportingObjects(1), List.of(desired.binding())))

@@ -17,6 +17,7 @@ import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ParsedCertificates;
 import dev.quorate.operator.plan.state.Refusals;
 import dev.quorate.operator.plan.state.TestReport;
 import dev.quorate.operator.plan.storage.ExpansionTimers;
@@ -52,6 +53,7 @@ final class ModelObserver {
     private final ClusterModel cluster;
     private final ExpansionTimers expansions = new ExpansionTimers();
     private final Map<Integer, ServingPeriod> periods = new TreeMap<>();
+    private ParsedCertificates certificates = ParsedCertificates.NONE;
     private final SortedMap<Integer, Long> cutOffSinceMs = new TreeMap<>();
 
     /** Those with which the present ensemble was created. */
@@ -97,6 +99,8 @@ final class ModelObserver {
                 reports,
                 objects,
                 ObservedState.PlanningInputs.NONE);
+        observed = observed.withCertificatesParsed(certificates);
+        certificates = observed.certificates();
         return observed.with(new ObservedState.PlanningInputs(
                 cluster.now(),
                 cluster.replace,

@@ -6,6 +6,7 @@ import dev.quorate.operator.desired.config.PodInputs;
 import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.tls.TlsModes;
 import dev.quorate.operator.plan.state.CertificateBundle;
+import dev.quorate.operator.plan.state.ParsedCertificates;
 import dev.quorate.operator.plan.state.TlsReport;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -55,7 +56,8 @@ final class ModelTls {
     }
 
     CertificateBundle mounted() {
-        return CertificateBundle.of(Objects.requireNonNull(secret(ClusterModel.NAMES.memberCertificates())))
+        return ParsedCertificates.NONE
+                .usable(Objects.requireNonNull(secret(ClusterModel.NAMES.memberCertificates())))
                 .orElseThrow();
     }
 

@@ -35,9 +35,13 @@ import org.jspecify.annotations.Nullable;
  * @param chain starts with the certificate to which the key belongs
  * @param authorities the trusted CAs
  * @param issuer the trusted CA to which the chain leads
+ * @param firstToExpire the certificate that limits the chain's validity
  */
 public record CertificateBundle(
-        List<X509Certificate> chain, List<X509Certificate> authorities, X509Certificate issuer) {
+        List<X509Certificate> chain,
+        List<X509Certificate> authorities,
+        X509Certificate issuer,
+        X509Certificate firstToExpire) {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final int PEM_LINE_LENGTH = 64;
@@ -51,16 +55,7 @@ public record CertificateBundle(
     public static CertificateBundle parse(Secret secret) throws GeneralSecurityException {
         List<X509Certificate> chain = certificates(secret, TlsObjects.CERTIFICATE);
         List<X509Certificate> authorities = certificates(secret, TlsObjects.CA);
-        return new CertificateBundle(chain, authorities, issuer(chain, authorities));
-    }
-
-    /** Like {@link #parse}, but returns empty for an unusable Secret. */
-    public static Optional<CertificateBundle> of(Secret secret) {
-        try {
-            return Optional.of(parse(secret));
-        } catch (GeneralSecurityException unusable) {
-            return Optional.empty();
-        }
+        return new CertificateBundle(chain, authorities, issuer(chain, authorities), firstToExpire(chain, authorities));
     }
 
     /** Reads the certificates under one key of a Secret. */
@@ -125,17 +120,17 @@ public record CertificateBundle(
 
     /** Returns when the members' certificate, or a CA that it depends on, expires. */
     public Instant notAfter() {
-        return firstToExpire().getNotAfter().toInstant();
+        return firstToExpire.getNotAfter().toInstant();
     }
 
     /**
-     * Returns the certificate that limits the chain's validity. Of several paths to a trusted CA, as with a renewed or
+     * Of several paths to a trusted CA, as with a renewed or
      * cross-signed root, the one that lasts longest counts. All that members present counts on each.
      */
-    public X509Certificate firstToExpire() {
+    private static X509Certificate firstToExpire(List<X509Certificate> chain, List<X509Certificate> authorities) {
         var limits = new ArrayList<X509Certificate>();
         for (int i = 0; i < chain.size() && (i == 0 || isIssuedBy(chain.get(i - 1), chain.get(i))); i++) {
-            List<X509Certificate> trusted = trustedIssuers(chain.get(i));
+            List<X509Certificate> trusted = trustedIssuers(chain.get(i), authorities);
             if (!trusted.isEmpty()) {
                 var path = new ArrayList<>(chain);
                 path.addAll(trusted);
@@ -146,17 +141,19 @@ public record CertificateBundle(
     }
 
     /** Follows the issuers in ca.crt up to a root, because OpenSSL does not stop at a trusted intermediate CA. */
-    private List<X509Certificate> trustedIssuers(X509Certificate certificate) {
+    private static List<X509Certificate> trustedIssuers(
+            X509Certificate certificate, List<X509Certificate> authorities) {
         var path = new ArrayList<X509Certificate>();
-        X509Certificate next = trustedIssuer(certificate);
+        X509Certificate next = trustedIssuer(certificate, authorities);
         while (next != null && !path.contains(next)) {
             path.add(next);
-            next = trustedIssuer(next);
+            next = trustedIssuer(next, authorities);
         }
         return path;
     }
 
-    private @Nullable X509Certificate trustedIssuer(X509Certificate certificate) {
+    private static @Nullable X509Certificate trustedIssuer(
+            X509Certificate certificate, List<X509Certificate> authorities) {
         return authorities.stream()
                 .filter(authority -> isIssuedBy(certificate, authority))
                 .max(BY_EXPIRY)

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param objects all other objects with one of the ensemble's names, regardless of owner, and all its ConfigMaps,
  *     Pods and PVCs
  * @param planningInputs additional inputs that only some rules use
+ * @param certificates reads those of the Secrets among the objects
  */
 public record ObservedState(
         long nowMs,
@@ -43,7 +44,8 @@ public record ObservedState(
         SortedMap<Integer, ObservedPod> pods,
         SortedMap<Integer, MemberReport> reports,
         List<HasMetadata> objects,
-        PlanningInputs planningInputs) {
+        PlanningInputs planningInputs,
+        ParsedCertificates certificates) {
     /** Reports older than this are ignored. It equals three polling intervals of a settled ensemble. */
     public static final long REPORT_MAX_AGE_MS = 15_000;
 
@@ -166,6 +168,18 @@ public record ObservedState(
         objects = List.copyOf(objects);
     }
 
+    /** Creates a state whose certificates have not been parsed. */
+    public ObservedState(
+            long nowMs,
+            Resource ensemble,
+            SortedMap<Integer, ObservedPvc> pvcs,
+            SortedMap<Integer, ObservedPod> pods,
+            SortedMap<Integer, MemberReport> reports,
+            List<HasMetadata> objects,
+            PlanningInputs planningInputs) {
+        this(nowMs, ensemble, pvcs, pods, reports, objects, planningInputs, ParsedCertificates.NONE);
+    }
+
     /** Drops reports from Pods with another owner, such as an earlier Ensemble of the same name. */
     private static SortedMap<Integer, MemberReport> ofMembers(
             SortedMap<Integer, MemberReport> reports, SortedMap<Integer, ObservedPod> pods) {
@@ -188,12 +202,12 @@ public record ObservedState(
 
     /** Returns a copy with other PVCs. */
     public ObservedState withPvcs(SortedMap<Integer, ObservedPvc> others) {
-        return new ObservedState(nowMs, ensemble, others, pods, reports, objects, planningInputs);
+        return new ObservedState(nowMs, ensemble, others, pods, reports, objects, planningInputs, certificates);
     }
 
     /** Returns a copy with other planning inputs. */
     public ObservedState with(PlanningInputs others) {
-        return new ObservedState(nowMs, ensemble, pvcs, pods, reports, objects, others);
+        return new ObservedState(nowMs, ensemble, pvcs, pods, reports, objects, others, certificates);
     }
 
     /** Returns a copy with other refusals. */
@@ -265,7 +279,7 @@ public record ObservedState(
                 ensemble.unreadableNamespaces,
                 ensemble.certificateAssumed,
                 ensemble.defaults);
-        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
+        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs, certificates);
     }
 
     /** Returns a copy with these defaults, also in its spec. */
@@ -280,7 +294,7 @@ public record ObservedState(
                 ensemble.unreadableNamespaces,
                 ensemble.certificateAssumed,
                 defaults);
-        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
+        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs, certificates);
     }
 
     /** Returns a copy in which the feature level is not raised, for this reason. */
@@ -295,7 +309,7 @@ public record ObservedState(
                 ensemble.unreadableNamespaces,
                 ensemble.certificateAssumed,
                 ensemble.defaults);
-        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
+        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs, certificates);
     }
 
     /** Returns a copy with other {@link Resource#unreadableNamespaces}. */
@@ -310,19 +324,25 @@ public record ObservedState(
                 namespaces,
                 ensemble.certificateAssumed,
                 ensemble.defaults);
-        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs);
+        return new ObservedState(nowMs, changed, pvcs, pods, reports, objects, planningInputs, certificates);
     }
 
     /** Returns a copy with other objects. */
     public ObservedState withObjects(List<HasMetadata> others) {
-        return new ObservedState(nowMs, ensemble, pvcs, pods, reports, others, planningInputs);
+        return new ObservedState(nowMs, ensemble, pvcs, pods, reports, others, planningInputs, certificates);
+    }
+
+    /** Returns a copy with the certificates of its Secrets parsed. */
+    public ObservedState withCertificatesParsed(ParsedCertificates earlier) {
+        return new ObservedState(
+                nowMs, ensemble, pvcs, pods, reports, objects, planningInputs, earlier.updatedTo(objects));
     }
 
     /** Returns a copy without the Pod of the given member. */
     public ObservedState without(int id) {
         var others = new TreeMap<>(pods);
         others.remove(id);
-        return new ObservedState(nowMs, ensemble, pvcs, others, reports, objects, planningInputs);
+        return new ObservedState(nowMs, ensemble, pvcs, others, reports, objects, planningInputs, certificates);
     }
 
     /** Returns the member's report if it is fresh and uses the supported admin API version. */

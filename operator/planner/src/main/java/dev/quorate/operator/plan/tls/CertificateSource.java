@@ -89,7 +89,7 @@ public final class CertificateSource {
     private static List<String> dnsNames(ObservedState observed) {
         Stream<String> earlier = ObservedTls.mounted(observed)
                 .filter(secret -> observed.spec().tls() == null)
-                .flatMap(CertificateBundle::of)
+                .flatMap(observed.certificates()::usable)
                 .stream()
                 .flatMap(bundle -> Certificates.dnsNames(bundle.certificate()).stream());
         return Stream.of(
@@ -173,10 +173,10 @@ public final class CertificateSource {
 
     /** A key that the members already have with this certificate was checked before it was given to them. */
     private static CertificateBundle parse(ObservedState observed, Secret secret) throws GeneralSecurityException {
-        CertificateBundle bundle = CertificateBundle.parse(secret);
+        CertificateBundle bundle = observed.certificates().parse(secret);
         boolean checked = ObservedTls.mounted(observed)
                 .filter(mounted -> hasSameKey(mounted, secret))
-                .flatMap(CertificateBundle::of)
+                .flatMap(observed.certificates()::usable)
                 .filter(current -> current.chain().equals(bundle.chain()))
                 .isPresent();
         if (!checked) {

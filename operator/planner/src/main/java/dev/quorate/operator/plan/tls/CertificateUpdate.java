@@ -65,7 +65,7 @@ public final class CertificateUpdate {
     }
 
     private static Optional<Step> next(ObservedState observed, Secret mounted, CertificateBundle source) {
-        CertificateBundle current = CertificateBundle.of(mounted).orElse(null);
+        CertificateBundle current = observed.certificates().usable(mounted).orElse(null);
         if (current == null || (!ObservedTls.isUsedByMembers(observed) && !current.equals(source))) {
             return write(
                     trusting(presenting(observed, new SecretBuilder(mounted), source), source.authorities()),
@@ -191,7 +191,7 @@ public final class CertificateUpdate {
         boolean needed = ObservedTls.publishesCa(observed);
         String authorities = ObservedTls.mounted(observed)
                 .filter(secret -> needed)
-                .map(CertificateUpdate::authoritiesForClients)
+                .map(mounted -> authoritiesForClients(observed, mounted))
                 .orElse(null);
         if (binding == null || (needed && authorities == null)) {
             return Optional.empty();
@@ -211,8 +211,8 @@ public final class CertificateUpdate {
      * ZooKeeper's Java client up to 3.9.5 trusts only the last certificate of each subject, so the CA in use must follow
      * all others of its name. Any other bundle stays as it is, because a changed Secret can restart applications.
      */
-    private static @Nullable String authoritiesForClients(Secret mounted) {
-        CertificateBundle bundle = CertificateBundle.of(mounted).orElse(null);
+    private static @Nullable String authoritiesForClients(ObservedState observed, Secret mounted) {
+        CertificateBundle bundle = observed.certificates().usable(mounted).orElse(null);
         if (bundle != null) {
             X509Certificate inUse = bundle.issuer();
             var ordered = new ArrayList<>(bundle.authorities());

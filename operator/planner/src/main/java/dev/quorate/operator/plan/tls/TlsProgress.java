@@ -71,7 +71,7 @@ public final class TlsProgress {
     }
 
     private static Optional<CertificateBundle> current(ObservedState observed) {
-        return ObservedTls.mounted(observed).flatMap(CertificateBundle::of);
+        return ObservedTls.mounted(observed).flatMap(observed.certificates()::usable);
     }
 
     private static Phase phase(ObservedState observed, CertificateBundle current) {

@@ -2,7 +2,6 @@ package dev.quorate.operator.plan.tls;
 
 import dev.quorate.crds.TlsSpec.ClientMode;
 import dev.quorate.operator.desired.tls.TlsModes;
-import dev.quorate.operator.plan.state.CertificateBundle;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedTls;
 import java.util.IntSummaryStatistics;
@@ -60,7 +59,7 @@ public final class TlsRollout {
 
     private static boolean hasCertificateFor(ObservedState observed, TlsModes wanted) {
         return ObservedTls.mounted(observed)
-                .flatMap(CertificateBundle::of)
+                .flatMap(observed.certificates()::usable)
                 .filter(bundle -> bundle.defect(
                                 observed.names(),
                                 wanted,
