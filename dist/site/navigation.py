@@ -1,10 +1,10 @@
-"""Reads the site's navigation from the table in docs/README.md."""
+"""Reads the site's navigation from the tables in docs/README.md."""
 
 import re
 from collections.abc import Mapping
 from pathlib import Path
 
-from pages import ManualError, location, manual_pages, resolve
+from pages import ManualError, contributors_pages, location, manual_pages, resolve
 
 ROW = re.compile(r"^\|([^|\n]*)\|([^|\n]*)\|", re.MULTILINE)
 LINK = re.compile(r"\[([^]]+)\]\(([^):#]+)\)")
@@ -13,9 +13,9 @@ Entry = Mapping[str, str | list[dict[str, str]]]
 
 
 def navigation(root: Path) -> list[Entry]:
-    """Fails for a page that the table does not list."""
+    """Fails for a page that is listed neither there nor for contributors."""
     index = root / "docs/README.md"
-    unlisted = set(manual_pages(root)) - {index}
+    unlisted = set(manual_pages(root)) - {index} - contributors_pages(root)
     groups: dict[str, list[dict[str, str]]] = {}
     group = ""
     for first_cell, second_cell in ROW.findall(index.read_text("utf-8")):
@@ -26,5 +26,5 @@ def navigation(root: Path) -> list[Entry]:
             groups.setdefault(group, []).append({title.replace("`", ""): location(root, page).as_posix()})
     if unlisted:
         names = ", ".join(str(page.relative_to(root)) for page in sorted(unlisted))
-        raise ManualError(f"the table in docs/README.md does not list {names}")
+        raise ManualError(f"the tables in docs/README.md do not list {names}")
     return [{"Home": "README.md"}, *({name: entries} for name, entries in groups.items())]

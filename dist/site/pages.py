@@ -13,6 +13,7 @@ from urllib.parse import quote, unquote, urlsplit
 from dialect import translate
 
 COPIED_SUFFIXES = {".csv", ".gif", ".jpeg", ".jpg", ".pdf", ".png", ".svg", ".webp"}
+NOT_IN_SEARCH = "---\nsearch: {exclude: true}\n---\n"
 
 
 class ManualError(Exception):
@@ -36,6 +37,13 @@ def resolve(root: Path, page: Path, link: str) -> Path:
     return target / "README.md" if (target / "README.md").is_file() else target
 
 
+def contributors_pages(root: Path) -> set[Path]:
+    """Returns the pages in the table of docs/internals/README.md, which users neither browse nor search."""
+    index = root / "docs/internals/README.md"
+    text = index.read_text("utf-8") if index.is_file() else ""
+    return {resolve(root, index, link) for link in re.findall(r"^\| \[[^]]+\]\(([^)]+)\)", text, re.MULTILINE)}
+
+
 def location(root: Path, source: Path) -> Path:
     """Returns the place of a file or folder among the site's pages."""
     # Zensical skips hidden files.
@@ -48,6 +56,7 @@ def location(root: Path, source: Path) -> Path:
 
 def write_pages(root: Path, folder: Path) -> None:
     sources = manual_pages(root)
+    unsearched = contributors_pages(root) | {root / "CONTRIBUTING.md"}
 
     def relink(page: Path, link: str) -> str:
         url = urlsplit(link)
@@ -64,7 +73,8 @@ def write_pages(root: Path, folder: Path) -> None:
         if source.suffix in COPIED_SUFFIXES:
             shutil.copyfile(source, file)
         elif source.suffix == ".md":
-            file.write_text(translate(source.read_text("utf-8"), partial(relink, source)), "utf-8")
+            text = translate(source.read_text("utf-8"), partial(relink, source))
+            file.write_text(NOT_IN_SEARCH + text if source in unsearched else text, "utf-8")
         else:
             file.write_text(_listing(root, source), "utf-8")
 
@@ -76,7 +86,7 @@ def _listing(root: Path, source: Path) -> str:
         kind, text = "file", source.read_text("utf-8", errors="replace").rstrip("\n")
     fence = "```" + max(re.findall("`+", text), default="")
     return (
-        f"---\nsearch: {{exclude: true}}\n---\n# {source.name}\n\n"
+        f"{NOT_IN_SEARCH}# {source.name}\n\n"
         f"The {kind} `{source.relative_to(root)}` of the repository contains:\n\n"
         f"{fence}{source.suffix[1:]}\n{text}\n{fence}\n"
     )

@@ -1,5 +1,5 @@
 # Three members on one machine. Clients connect to 127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183.
-# See docs/get-started/docker.md.
+# See docs/handbook/docker.md.
 x-member: &member
   image: ${QUORATE_IMAGE:?set it to REGISTRY/ensemble:VERSION}
   restart: unless-stopped

@@ -1,5 +1,5 @@
 # An Ensemble for production, and the login of one application. Edit the lines marked CHANGE.
-# docs/operate/production-checklist.md creates what it needs: the operator, the PriorityClass and two Secrets.
+# docs/handbook/kubernetes/production-checklist.md creates what it needs: the operator, the PriorityClass and two Secrets.
 apiVersion: quorate.dev/v1alpha1
 kind: Ensemble
 metadata:

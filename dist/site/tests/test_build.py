@@ -39,7 +39,7 @@ def test_broken_anchor_fails(tmp_path: Path, capfd: pytest.CaptureFixture[str], 
 
 def test_unlisted_page_fails(tmp_path: Path) -> None:
     write(tmp_path / "docs", {"new.md": "# New\n", ".pytest_cache/README.md": ""})
-    with pytest.raises(ManualError, match=r"does not list docs.new\.md$"):
+    with pytest.raises(ManualError, match=r"do not list docs.new\.md$"):
         build_page(tmp_path, "[New](new.md)")
 
 
@@ -50,6 +50,20 @@ def test_navigation_follows_the_table(tmp_path: Path) -> None:
         {"Start": [{"First": "first.md"}, {"More": "more/README.md"}]},
         {"End": [{"Last": "last.md"}]},
     ]
+
+
+def test_contributors_pages_are_not_in_the_navigation_or_the_search(tmp_path: Path) -> None:
+    internals = {"README.md": "# Inside\n\n| Page |\n|---|\n| [Deep](deep.md) |\n", "deep.md": "# Deep\n\nQuokka\n"}
+    write(tmp_path / "docs/internals", internals)
+    index = INDEX + "| | [Inside](internals/README.md) |\n"
+    write(tmp_path / "docs", {"README.md": index, "first.md": "# First\n\nWombat\n"})
+    build(tmp_path, tmp_path / "target")
+    html = tmp_path / "target/html"
+    assert "Quokka" in (html / "internals/deep/index.html").read_text()
+    assert "internals/deep" not in (html / "first/index.html").read_text()
+    search = (html / "search.json").read_text()
+    assert "Wombat" in search
+    assert "Quokka" not in search
 
 
 def test_explicit_anchors_can_be_linked(tmp_path: Path) -> None:

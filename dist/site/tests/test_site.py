@@ -106,7 +106,7 @@ def test_search_leads_to_a_page(page: Page) -> None:
     page.locator(".md-search__button").click()
     page.get_by_role("combobox").fill("fencing token")
     page.get_by_role("option").filter(has_text="fencing").first.click()
-    expect(page).to_have_url(re.compile("/html/concepts/sessions/"))
+    expect(page).to_have_url(re.compile("/html/handbook/locks/"))
 
 
 def test_no_page_overflows_a_laptop(page: Page) -> None:

@@ -16,7 +16,7 @@ public final class ManualPage {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
                 .matcher(text.substring(text.indexOf("# " + heading + "\n")))
                 .results()
-                .map(block -> block.group(1))
+                .map(block -> block.group(1).stripIndent())
                 .toList();
     }
 

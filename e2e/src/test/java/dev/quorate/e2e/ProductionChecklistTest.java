@@ -63,7 +63,8 @@ class ProductionChecklistTest {
 
     @Test
     void checklistEndsWithAClientABackupAndAlerts() throws Exception {
-        List<String> steps = ManualPage.blocks("operate/production-checklist.md", "1. Install the operator", "sh");
+        List<String> steps =
+                ManualPage.blocks("handbook/kubernetes/production-checklist.md", "1. Install the operator", "sh");
         assertThat(steps).hasSize(4);
         try (var s3 = new TestS3(folder, nodes.gateway().orElseThrow(), null)) {
             copyExamples(s3);
@@ -79,8 +80,8 @@ class ProductionChecklistTest {
             shell.run("kubectl config set-context --current --namespace=quorate-system");
             assertManifestTookEffect();
             assertThat(shell.run("kubectl logs -n shop job/zk-check")).containsIgnoringCase("czxid");
-            runWithPlugin(ManualPage.blocks("operate/security.md", "Protect the root", "sh")
-                    .getFirst());
+            runWithPlugin(ManualPage.blocks("handbook/kubernetes/secure.md", "Steps", "sh")
+                    .getLast());
             assertThat(runWithPlugin("kubectl quorate acl zk /")).doesNotContain("cdrwa");
 
             String file = get("ensemblebackup/zk-check", "{.status.file}");
@@ -113,8 +114,9 @@ class ProductionChecklistTest {
     private void assertBackupReplacesTheOriginal() throws Exception {
         String czxid = "kubectl logs -n shop job/zk-check | grep -i czxid";
         String before = shell.run(czxid);
-        runWithPlugin(
-                ManualPage.blocks(BACKUPS, "Restore a backup", "sh").getFirst().replace("--latest", "--latest --yes"));
+        runWithPlugin(ManualPage.blocks("handbook/kubernetes/restore.md", "Steps", "sh")
+                .get(1)
+                .replace("--latest", "--latest --yes"));
         assertThat(get("ens/zk", "{.status.members[*].pod}")).isEqualTo("zk-4 zk-5 zk-6");
         shell.run("kubectl get pvc data-zk-1 data-zk-2 data-zk-3");
         shell.run("kubectl replace --force -f " + CHECK);

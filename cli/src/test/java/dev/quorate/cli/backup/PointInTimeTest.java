@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class PointInTimeTest {
-    private static final Path GUIDE = Path.of("../docs/operate/undo-a-delete.md");
+    private static final Path GUIDE = Path.of("../docs/handbook/undo-a-delete.md");
 
     private InProcessEnsemble ensemble;
     private ZooKeeper client;

@@ -17,7 +17,8 @@ class AddMemberExamplesTest {
 
     @Test
     void addedLinesAreAccepted() throws Exception {
-        List<String> guide = Files.readAllLines(DOCS.resolve("get-started/plain-hosts.md")).stream()
+        List<String> guide = Files.readAllLines(DOCS.resolve("handbook/hosts/install.md")).stream()
+                .map(String::strip)
                 .filter(line -> line.startsWith("server."))
                 .toList();
         var members = ServerLines.parseAll(String.join(",", guide));

@@ -53,9 +53,7 @@ class QuickstartPageTest {
         String setUp = "";
         RunningConsole console = null;
         var printed = new ArrayList<String>();
-        List<String> commands = ManualPage.commands("get-started/quickstart.md", "Quickstart");
-        // The rest of the page needs Docker.
-        for (String command : commands.subList(0, commands.indexOf("bin/trial"))) {
+        for (String command : ManualPage.commands("handbook/quickstart.md", "Quickstart")) {
             if (command.equals("bin/quickstart")) {
                 // The script would also build, and so replace the jars of other tests.
                 terminals.add(QuickstartTest.start(example, folder.resolve("my data"), folder.resolve("quickstart")));

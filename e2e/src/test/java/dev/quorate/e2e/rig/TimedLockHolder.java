@@ -3,7 +3,7 @@ package dev.quorate.e2e.rig;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Works under a {@link HeldLock} by the rule of docs/concepts/sessions.md: it reads the lock's znode regularly, and stops
+ * Works under a {@link HeldLock} by the rule of docs/handbook/locks.md: it reads the lock's znode regularly, and stops
  * two thirds of its timeout after it sent the last read that succeeded.
  *
  * <p>Only that timer protects it. It ignores its library's report of a disconnect, and its requests delay that report:

@@ -65,7 +65,7 @@ class MemoryBudgetTest {
     @Test
     void sizingRuleKeepsTheTreeBelow90PercentOfItsLimit() throws IOException {
         var rule = Pattern.compile("memory limit to at least (\\d+) MiB plus ([\\d.]+) times the size of the tree")
-                .matcher(sizingPage().replace('\n', ' '));
+                .matcher(page("handbook/sizing.md").replace('\n', ' '));
         assertThat(rule.find()).isTrue();
         for (long treeBytes = MIB; treeBytes < 30_000 * MIB; treeBytes += treeBytes / 20) {
             long limitBytes = Long.parseLong(rule.group(1)) * MIB
@@ -87,14 +87,14 @@ class MemoryBudgetTest {
                             budget.treeBytes(FeatureLevel.TWO) / MIB,
                             budget.watchBytes() / MIB);
         });
-        assertThat(sizingPage()).contains(String.join("\n", rows.toList()));
+        assertThat(page("operate/sizing.md")).contains(String.join("\n", rows.toList()));
     }
 
     private static long treeBytes(long limitBytes) {
         return MemoryBudget.ofContainer(limitBytes).treeBytes(FeatureLevel.THREE);
     }
 
-    private static String sizingPage() throws IOException {
-        return Files.readString(Path.of("../docs/operate/sizing.md"));
+    private static String page(String name) throws IOException {
+        return Files.readString(Path.of("../docs", name));
     }
 }
