@@ -290,7 +290,7 @@ class AdminPagesTest {
                                 () -> memberView(status),
                                 ForkJoinPool.commonPool(),
                                 ForkJoinPool.commonPool(),
-                                loop == HUNG ? 50 : 10_000),
+                                loop.equals(HUNG) ? 50 : 10_000),
                         metrics,
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
                         () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null, false),

@@ -29,7 +29,8 @@ class TenantManifestsTest {
                         new Owner("zk", "uid"),
                         new NetworkPolicySpec(null, null),
                         tenants,
-                        "quorate-system")
+                        "quorate-system",
+                        false)
                 .getSpec()
                 .getIngress();
     }

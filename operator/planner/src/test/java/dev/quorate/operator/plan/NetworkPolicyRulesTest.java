@@ -9,6 +9,7 @@ import dev.quorate.operator.desired.meta.Selectors;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.status.Notice;
 import dev.quorate.operator.status.StatusWriter;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -60,6 +61,28 @@ class NetworkPolicyRulesTest {
         cluster.objects.remove(DENY);
         cluster.reconcile();
         assertThat(ports(OUTSIDER)).contains(ADMIN);
+    }
+
+    @Test
+    void policyNamesAnIpv6AddressOnlyIfTheMembersHaveOne() {
+        create(Defaults.ALL);
+        denyIngress();
+        assertThat(blocks()).containsExactly("169.254.7.127/32");
+
+        ((Service) Objects.requireNonNull(cluster.objects.get("Service/zk-members")))
+                .getSpec()
+                .setIpFamilies(List.of("IPv6"));
+        cluster.reconcile();
+
+        assertThat(blocks()).containsExactly("169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128");
+    }
+
+    private Stream<String> blocks() {
+        return ((NetworkPolicy) Objects.requireNonNull(cluster.objects.get(DEFAULT)))
+                .getSpec().getIngress().stream()
+                        .flatMap(rule -> rule.getFrom().stream())
+                        .flatMap(peer -> Stream.ofNullable(peer.getIpBlock()))
+                        .map(block -> block.getCidr());
     }
 
     @Test

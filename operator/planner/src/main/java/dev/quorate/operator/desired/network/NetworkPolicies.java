@@ -36,23 +36,24 @@ public final class NetworkPolicies {
     private static final List<Integer> MESH_PORTS = List.of(4143, 15008);
 
     /** In Istio's ambient mode, the kubelet's probes come from these addresses. */
-    private static final List<NetworkPolicyPeer> AMBIENT_PROBES = Stream.of(
-                    "169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128")
-            .map(block -> new NetworkPolicyPeer(new IPBlock(block, List.of()), null, null))
-            .toList();
+    private static final NetworkPolicyPeer AMBIENT_PROBES = block("169.254.7.127/32");
+
+    private static final NetworkPolicyPeer AMBIENT_IPV6_PROBES = block("fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128");
 
     private NetworkPolicies() {}
 
     /**
      * @param tenants null if the ensemble allows none
      * @param operatorNamespace the namespace in which the operator's Pods run
+     * @param ipv6 whether the members have such addresses. A plugin without IPv6 may fail on a policy that names one
      */
     public static NetworkPolicy policy(
             ResourceNames names,
             Owner owner,
             NetworkPolicySpec spec,
             @Nullable TenantsSpec tenants,
-            String operatorNamespace) {
+            String operatorNamespace,
+            boolean ipv6) {
         List<NetworkPolicyPeer> admin = concat(
                 List.of(operator(operatorNamespace), pods(Map.of(Labels.COMPONENT, "backup"))),
                 Objects.requireNonNullElse(spec.admin(), List.of()));
@@ -61,7 +62,8 @@ public final class NetworkPolicies {
                 names,
                 owner,
                 concat(Objects.requireNonNullElse(spec.clients(), List.of()), tenants(tenants)),
-                admin);
+                admin,
+                ipv6);
     }
 
     /** Returns the default policy for members that no other policy selects. Scrapers and sidecars keep working. */
@@ -83,9 +85,10 @@ public final class NetworkPolicies {
 
     /** Returns the default policy beside another one. Policies add up, so it opens no port to everyone. */
     public static NetworkPolicy closedDefault(
-            ResourceNames names, Owner owner, List<NetworkPolicyPeer> clients, String operatorNamespace) {
+            ResourceNames names, Owner owner, List<NetworkPolicyPeer> clients, String operatorNamespace, boolean ipv6) {
         NetworkPolicyPeer jobs = pods(Map.of(Labels.COMPONENT, "backup", Labels.BACKUP_OF, names.ensemble()));
-        return closed(names.defaultNetworkPolicy(), names, owner, clients, List.of(operator(operatorNamespace), jobs));
+        return closed(
+                names.defaultNetworkPolicy(), names, owner, clients, List.of(operator(operatorNamespace), jobs), ipv6);
     }
 
     private static NetworkPolicy closed(
@@ -93,7 +96,9 @@ public final class NetworkPolicies {
             ResourceNames names,
             Owner owner,
             List<NetworkPolicyPeer> clients,
-            List<NetworkPolicyPeer> admin) {
+            List<NetworkPolicyPeer> admin,
+            boolean ipv6) {
+        var probes = ipv6 ? List.of(AMBIENT_PROBES, AMBIENT_IPV6_PROBES) : List.of(AMBIENT_PROBES);
         // A rule without sources would allow all of them, so each names at least the members.
         List<NetworkPolicyPeer> members = List.of(members(names));
         return ingress(
@@ -102,7 +107,7 @@ public final class NetworkPolicies {
                 owner,
                 rule(List.of(ServerConfig.PEER_PORT), members),
                 rule(List.of(ServerConfig.CLIENT_PORT), concat(members, clients)),
-                rule(List.of(ServerConfig.ADMIN_PORT), concat(concat(members, admin), AMBIENT_PROBES)),
+                rule(List.of(ServerConfig.ADMIN_PORT), concat(concat(members, admin), probes)),
                 rule(MESH_PORTS, concat(concat(members, clients), admin)));
     }
 
@@ -144,6 +149,10 @@ public final class NetworkPolicies {
 
     private static <T> List<T> concat(List<T> first, List<T> second) {
         return Stream.concat(first.stream(), second.stream()).distinct().toList();
+    }
+
+    private static NetworkPolicyPeer block(String cidr) {
+        return new NetworkPolicyPeer(new IPBlock(cidr, List.of()), null, null);
     }
 
     private static NetworkPolicyPeer members(ResourceNames names) {

@@ -126,7 +126,8 @@ public final class DefaultPolicy {
                 observed.names(),
                 observed.owner(),
                 clients,
-                observed.planningInputs().operatorNamespace());
+                observed.planningInputs().operatorNamespace(),
+                observed.usesIpv6());
     }
 
     private static boolean admitsOwnNamespace(ObservedState observed) {

@@ -60,7 +60,8 @@ public final class OptionalObjects {
                         observed.owner(),
                         spec,
                         observed.spec().tenants(),
-                        observed.planningInputs().operatorNamespace()))
+                        observed.planningInputs().operatorNamespace(),
+                        observed.usesIpv6()))
                 .or(() -> DefaultPolicy.isWanted(observed)
                         ? Optional.of(DefaultPolicy.policy(observed))
                         : DefaultPolicy.remnant(observed))

@@ -10,6 +10,7 @@ import dev.quorate.operator.desired.meta.Labels;
 import dev.quorate.operator.desired.meta.Owner;
 import dev.quorate.operator.desired.meta.ResourceNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Service;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -436,6 +437,13 @@ public record ObservedState(
                 .filter(object -> object.getKind().equals(kind)
                         && object.getMetadata().getName().equals(name))
                 .findFirst();
+    }
+
+    /** Whether the members have IPv6 addresses. Their Service tells, because it precedes and outlasts their Pods. */
+    public boolean usesIpv6() {
+        return live("Service", names().members()).orElse(null) instanceof Service service
+                && service.getSpec() != null
+                && service.getSpec().getIpFamilies().contains("IPv6");
     }
 
     /** Whether an object has another controller, or has none and lacks the ensemble's label. */
