@@ -203,6 +203,8 @@ public final class Admin implements AutoCloseable {
                             .equals(Objects.requireNonNull(report.endpoint())
                                     .uri()
                                     .getScheme()));
+            boolean needsTls = reports.stream()
+                    .anyMatch(report -> String.valueOf(report.error()).contains("needs HTTPS"));
             throw new CliException(
                     ExitCode.UNREACHABLE,
                     "No member responds on its admin port: "
@@ -210,6 +212,7 @@ public final class Admin implements AutoCloseable {
                                     .map(report -> Objects.requireNonNull(report.endpoint())
                                                     .name() + " (" + report.error() + ")")
                                     .collect(Collectors.joining(", "))
+                            + (given && needsTls ? ". Name the members' CA with --cacert or --admin-cacert" : "")
                             + ". Check that the members run"
                             + (given ? ", and that --endpoints or QUORATE_ENDPOINTS names their admin ports" : "")
                             + (given && usesTls ? ". If they set admin.needClientAuth, check --cert and --key" : ""));
