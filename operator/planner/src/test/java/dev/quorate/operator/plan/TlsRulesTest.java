@@ -463,6 +463,22 @@ class TlsRulesTest {
     }
 
     @Test
+    void damagedSecretOfTheOperatorsCaAsksNothingOfTheUser() {
+        var cluster = running(3, TlsSpec.defaults());
+        cluster.tls.put(new SecretBuilder(Objects.requireNonNull(cluster.tls.secret(NAMES.operatorCa())))
+                .addToData("tls.crt", "")
+                .build());
+
+        assertThat(Diagnosis.of(cluster.observe())).singleElement().satisfies(problem -> {
+            assertThat(problem.reason()).isEqualTo(Reason.CertificateUnusable);
+            assertThat(problem.message()).endsWith("The operator issues a new one");
+        });
+        assertThat(cluster.reconcile()).hasAtLeastOneElementOfType(Step.IssueCertificate.class);
+        assertThat(Diagnosis.of(cluster.observe()))
+                .noneMatch(problem -> problem.reason() == Reason.CertificateUnusable);
+    }
+
+    @Test
     void secretOfAnotherOwnerIsNotOverwritten() {
         var cluster = running(3, null);
         cluster.tls.put(secret(NAMES.operatorCa(), "", "", ""));

@@ -216,10 +216,13 @@ public final class CertificateSource {
                     Explanation.of("Waiting for cert-manager to write Secret " + name + ". For its progress, run ")
                             .thenCommand(observed.names().kubectl() + "describe certificates.cert-manager.io " + name));
         }
+        String remedy = name.equals(observed.names().operatorCa())
+                ? "The operator issues a new one"
+                : "Correct the Secret or spec.tls";
         return new Problem(
                 Reason.CertificateUnusable,
                 "Secret " + name + " cannot be used for TLS: " + why(observed, secret)
-                        + ". Members keep the certificate that they have. Correct the Secret or spec.tls");
+                        + ". Members keep the certificate that they have. " + remedy);
     }
 
     private static String why(ObservedState observed, @Nullable Secret secret) {
