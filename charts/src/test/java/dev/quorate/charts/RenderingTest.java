@@ -255,9 +255,9 @@ class RenderingTest {
                 .content()
                 .as("the example follows the operator's release")
                 .doesNotContain("image:");
-        assertThat(Path.of("..", "docs", "get-started", "plain-hosts.md"))
-                .content()
-                .contains("quorate-" + version + "-linux-amd64.tar");
+        for (String page : List.of("hosts/install.md", "hosts/upgrade.md", "kubernetes/install.md")) {
+            assertThat(Path.of("../docs/handbook", page)).content().contains("quorate-" + version + "-linux-amd64.tar");
+        }
     }
 
     /**

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonSchemasTest {
-    private static final Pattern MANIFEST = Pattern.compile("(?ms)^apiVersion: quorate.dev/.*?(?=^(```|---|END))");
+    private static final Pattern MANIFEST = Pattern.compile("(?ms)^ *apiVersion: quorate.dev/.*?(?=^ *(```|---|END))");
 
     @TempDir
     static Path schemas;
