@@ -162,8 +162,9 @@ class DataAndBackupsTest {
             runOf(release, "backup", older, "--endpoints", endpoint, "--token-file", token, "--key-file", key);
             run("backup", newer, "--endpoints", endpoint, "--token-file", token, "--key-file", key);
 
-            run("restore", older, "--data-dir", data(upgraded), "--key-file", key, "--tenant-credentials=keep");
-            runOf(release, "restore", newer, "--data-dir", data(rolledBack), "--key-file", key);
+            String keep = "--tenant-credentials=keep";
+            run("restore", older, "--data-dir", data(upgraded), "--key-file", key, keep);
+            runOf(release, "restore", newer, "--data-dir", data(rolledBack), "--key-file", key, keep);
 
             assertRestored(fixture, upgraded);
             assertRestored(fixture, rolledBack);
