@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the links in the repository's Markdown files, and the pages and sections that its files cite. */
 class DocLinksTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", "node_modules", ".git", ".idea");
+    private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", "node_modules", ".git", ".idea", "logs");
 
     private static final Pattern FENCED_CODE = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern INLINE_CODE = Pattern.compile("`[^`]*`");
